@@ -1,4 +1,4 @@
-//! Embeds every `tests/experiments/*/experiment.toml` in native builds. See `src/native/experiment/catalog.rs`.
+//! Embeds every `book/experiments/*/experiment.toml` in native builds. See `src/native/experiment/catalog.rs`.
 
 // Cargo passes its parameters to a build script in environment variables.
 #![allow(clippy::disallowed_methods)]
@@ -21,7 +21,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         ("windows", _) => println!("cargo::rustc-link-arg-bins=-Wl,--stack,8388608"),
         _ => {}
     }
-    let directory = Path::new(&env::var("CARGO_MANIFEST_DIR")?).join("tests/experiments");
+    let directory = Path::new(&env::var("CARGO_MANIFEST_DIR")?).join("book/experiments");
     if env::var("PROFILE")? == "debug" {
         println!("cargo::rustc-env=STEPLOG_EXPERIMENT_SOURCES={}", directory.display());
     } else {

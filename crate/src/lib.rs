@@ -46,6 +46,7 @@ pub mod client;
 pub mod codecs;
 mod compat;
 pub mod config;
+mod console;
 #[doc(hidden)]
 pub mod controller;
 mod coordinator;
@@ -55,7 +56,9 @@ pub mod embedded;
 pub mod experiment;
 #[doc(hidden)]
 pub mod findings;
+mod gateway;
 mod intercept;
+mod lab;
 #[doc(hidden)]
 pub mod log;
 #[doc(hidden)]
@@ -68,6 +71,8 @@ mod pasted;
 #[doc(hidden)]
 pub mod raft;
 pub mod record;
+mod runner;
+mod script;
 pub mod server;
 mod sh;
 pub mod sim;

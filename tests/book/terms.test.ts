@@ -19,7 +19,7 @@ const TERMS: [preferred: string, avoided: RegExp, exceptIn?: RegExp][] = [
 ];
 
 /** Without the anchors, which keep their released spelling. */
-const lines = ["book", "tests/experiments", "www/src", "www/scripts", "crate/src"]
+const lines = ["book", "www/src", "www/scripts", "crate/src"]
   .flatMap((directory) =>
     readdirSync(join(root, directory), { recursive: true, encoding: "utf8" }).map(
       (name) => `${directory}/${name.replaceAll("\\", "/")}`,

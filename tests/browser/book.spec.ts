@@ -119,7 +119,7 @@ test("the list has the lessons in learning order, then every other experiment", 
 });
 
 test("both languages have the same pages, with the same labs and facts", () => {
-  const experiments = new URL("../experiments/", import.meta.url);
+  const experiments = new URL("../../book/experiments/", import.meta.url);
   const embedded = (language: string): Record<string, { labs: string[]; facts: string[] }> => {
     const source = new URL(`../../book/${language}/src/`, import.meta.url);
     const pages = readdirSync(source).map((page) => {

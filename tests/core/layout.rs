@@ -24,7 +24,12 @@ const LAYERS: &[&str] = &[
     "tools",
     "sim",
     "intercept",
+    "script",
     "experiment",
+    "runner",
+    "console",
+    "gateway",
+    "lab",
     "findings",
     "embedded",
     "view",
@@ -46,11 +51,14 @@ fn rust_files(path: PathBuf) -> Vec<PathBuf> {
 }
 
 /// The top-level modules that a file `depth` modules below the crate root refers to. Comments are exempt, and so are the
-/// hidden re-exports that keep released paths.
+/// re-exports that keep released paths.
 fn references(source: &str, depth: usize) -> Vec<&'static str> {
     let code: Vec<&str> = source.lines().map(str::trim).filter(|line| !line.starts_with("//")).collect();
-    let code =
-        code.join(" ").replace("#[doc(hidden)] pub use crate::", "").replace(&"super::".repeat(depth), "crate::");
+    let code = code
+        .join(" ")
+        .replace("#[doc(hidden)] pub use crate::", "")
+        .replace("#[doc(inline)] pub use crate::", "")
+        .replace(&"super::".repeat(depth), "crate::");
     let paths = code.split("crate::").skip(1).flat_map(|path| match path.strip_prefix('{') {
         Some(group) => group.split(';').next().unwrap().split(',').collect(),
         None => vec![path],

@@ -87,7 +87,7 @@ async function tryInstalled(binary: string) {
   await broker.stop();
 
   const listed = output(["list", "--json"]);
-  const experiments = join(root, "tests/experiments");
+  const experiments = join(root, "book/experiments");
   for (const name of readdirSync(experiments).filter((name) => existsSync(join(experiments, name, "experiment.toml"))))
     assert.ok(listed.includes(`"${name}"`), `the experiment ${name} is missing`);
   output(["run", "acks-1-loss"]);

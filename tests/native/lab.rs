@@ -12,7 +12,7 @@ use serde_json::Value;
 use super::broker_process::{stderr, steplog, wait_until};
 use crate::support::binary;
 
-const EXPERIMENT: &str = include_str!("../experiments/hello/experiment.toml");
+const EXPERIMENT: &str = include_str!("../../book/experiments/hello/experiment.toml");
 
 struct Lab {
     child: Child,

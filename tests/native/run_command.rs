@@ -22,7 +22,7 @@ fn stderr(output: &Output) -> String {
 
 /// A temporary copy of the `hello` experiment with one replacement.
 fn hello_with(from: &str, to: &str) -> (tempfile::TempDir, String) {
-    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/experiments/hello/experiment.toml");
+    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("book/experiments/hello/experiment.toml");
     let text = std::fs::read_to_string(path).unwrap();
     assert!(text.contains(from), "{from}");
     let folder = tempfile::tempdir().unwrap();

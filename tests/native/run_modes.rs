@@ -146,7 +146,7 @@ fn different_broker_ids_exit_3() {
 #[test]
 fn a_different_broker_configuration_exits_3_and_names_the_key() {
     let directory = tempfile::tempdir().unwrap();
-    let hello = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/experiments/hello/experiment.toml");
+    let hello = concat!(env!("CARGO_MANIFEST_DIR"), "/book/experiments/hello/experiment.toml");
     let keys = "\n[cluster.config]\n\"log.segment.bytes\" = 2000000\n\"unclean.leader.election.enable\" = false\n";
     let experiment = directory.path().join("experiment.toml");
     std::fs::write(&experiment, std::fs::read_to_string(hello).unwrap() + keys).unwrap();

@@ -31,7 +31,7 @@ interface Report {
   facts: { name: string; value: unknown }[];
 }
 
-const fileOf = (lesson: string): string => join(root, "tests/experiments", lesson, "experiment.toml");
+const fileOf = (lesson: string): string => join(root, "book/experiments", lesson, "experiment.toml");
 
 const kafka = startKafka({ port: PORT, settings: SETTINGS });
 const logDir = join(oracleHome(), String(PORT), "b1");

@@ -1,4 +1,4 @@
-//! Checks `tests/experiments/` against recordings of Apache Kafka: each expected value must match its source, and each
+//! Checks `book/experiments/` against recordings of Apache Kafka: each expected value must match its source, and each
 //! structural fact must hold in the recorded runs. Also checks the errors for invalid files.
 
 use crate::runs;
@@ -348,7 +348,7 @@ fn every_group_and_transaction_experiment_supports_all_run_modes() {
 
 /// The error for the `hello` experiment with one replacement.
 fn hello_with(from: &str, to: &str) -> String {
-    let path: &Path = &root().join("tests/experiments/hello/experiment.toml");
+    let path: &Path = &root().join("book/experiments/hello/experiment.toml");
     let text = std::fs::read_to_string(path).unwrap();
     assert!(text.contains(from), "{from}");
     experiment::read("hello", "hello.toml", &text.replacen(from, to, 1)).expect_err(to).to_string()
@@ -469,7 +469,7 @@ fn built_in_experiments_have_their_texts_and_sources() {
 
 #[test]
 fn a_truncated_or_corrupt_file_never_panics() {
-    let text = std::fs::read_to_string(root().join("tests/experiments/acks-0/experiment.toml")).unwrap();
+    let text = std::fs::read_to_string(root().join("book/experiments/acks-0/experiment.toml")).unwrap();
     for at in text.char_indices().map(|(at, _)| at).step_by(89) {
         let (before, after) = text.split_at(at);
         let _ = experiment::read("cut", "cut.toml", before);

@@ -117,7 +117,7 @@ fn a_twin_replaces_the_scenario_and_is_given_the_other_knobs() {
     assert_mistake(
         &format!("{scenario}{}", knob.replace("'acks-1-loss'", "§'hello'")),
         "acks=1 would have no effect on the twin `hello`: declare the same knob in \
-         tests/experiments/hello/experiment.toml (with acks=1, size=full)",
+         book/experiments/hello/experiment.toml (with acks=1, size=full)",
     );
 }
 

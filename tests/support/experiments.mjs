@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { root } from "../../www/scripts/root.mjs";
 import { steplog } from "./binary.mjs";
 
-export const experiments = readdirSync(join(root, "tests/experiments"), { withFileTypes: true })
+export const experiments = readdirSync(join(root, "book/experiments"), { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
   .map((entry) => entry.name)
   .sort();

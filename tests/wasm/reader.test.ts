@@ -8,7 +8,7 @@ import * as reader from "../../www/pkg/steplog.js";
 import { root } from "../../www/scripts/root.mjs";
 
 const read = (path: string): Buffer => readFileSync(join(root, path));
-const source = read("tests/experiments/acks-1-loss/experiment.toml").toString();
+const source = read("book/experiments/acks-1-loss/experiment.toml").toString();
 
 reader.initSync({ module: readFileSync(join(root, "www/pkg/steplog_bg.wasm")) });
 

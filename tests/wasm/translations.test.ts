@@ -51,8 +51,8 @@ const DAMAGES: ((line: string) => string)[] = [
 const FILES = [
   "crate/src/native/cli/new/zh.toml",
   "tests/java/every-statement.toml",
-  "tests/experiments/challenge-6-loss-with-acks-1/experiment.toml",
-  "tests/experiments/acks-and-failover/experiment.toml",
+  "book/experiments/challenge-6-loss-with-acks-1/experiment.toml",
+  "book/experiments/acks-and-failover/experiment.toml",
 ];
 
 /** Kafka's messages start with a capital letter. Lists of keys and statements have commas. */

@@ -26,8 +26,8 @@ export interface Experiments {
 /** Compiles the built-in experiments and `files`. A file replaces the built-in experiment of its name. */
 export function compileExperiments(files: string[] = []): Experiments {
   loadEngine();
-  const fileOf = (name: string): string => join(root, "tests/experiments", name, "experiment.toml");
-  const names = readdirSync(join(root, "tests/experiments")).filter((name) => existsSync(fileOf(name)));
+  const fileOf = (name: string): string => join(root, "book/experiments", name, "experiment.toml");
+  const names = readdirSync(join(root, "book/experiments")).filter((name) => existsSync(fileOf(name)));
   names.sort(new Intl.Collator("en", { numeric: true }).compare);
   const builtIn = names.map((name): [string, string] => [name, readExperiment(fileOf(name))]);
   const own = files.map((file): [string, string, string] => [experimentName(file), file, readExperiment(file)]);

@@ -24,7 +24,8 @@ const SOURCES = [
   ...["index.html", "embed.html", "export.html", "vite.config.ts", "tsconfig.json"].map((path) => `www/${path}`),
   ...["en", "zh", "theme", "lessons.toml", "listings.toml", "misconceptions.toml"].map((path) => `book/${path}`),
   "book/search.toml",
-  ...["experiments", "oracle/facts", "fixtures/broker/differences.json"].map((path) => `tests/${path}`),
+  "book/experiments",
+  ...["oracle/facts", "fixtures/broker/differences.json"].map((path) => `tests/${path}`),
   // The book includes these.
   ...["junit/src", "node/failover.test.mjs", "node/report.test.mjs", "pytest/test_failover.py", "rust/tests"].map(
     (path) => `tests/examples/${path}`,

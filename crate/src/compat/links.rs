@@ -1,7 +1,7 @@
 //! Share links in a viewer.
 
 use super::viewer::Viewer;
-use crate::experiment::Setting;
+use crate::lab::Setting;
 use crate::view::action::{Entry, Target, UserAction};
 use crate::view::link::{ACTIONS_MAX, Translation};
 use crate::view::run::Placement;

@@ -7,11 +7,11 @@ use bytes::Bytes;
 
 use crate::controller::Controller;
 use crate::disk::Disk;
-use crate::experiment::Programs;
 use crate::metadata::MetadataRecord;
 use crate::node::{Instant, Outbox};
 use crate::raft::{Quorum, QuorumError};
 use crate::record::{Batch, RecordError};
+use crate::runner::Programs;
 use crate::sim::{InvariantViolation, Invariants, Machine, ProcessId, ProcessRun, World, WriteId};
 
 /// Defines hidden methods that call their replacements. The brackets hold how `self` is borrowed.

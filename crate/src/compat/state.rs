@@ -4,10 +4,11 @@ use bytes::Bytes;
 use serde::Serialize;
 
 use super::viewer::Viewer;
-use crate::experiment::{Lab, ProcessedRecord};
+use crate::lab::Lab;
 use crate::node::TopicPartition;
 use crate::ordered::BTreeSet;
 use crate::record::Batch;
+use crate::runner::ProcessedRecord;
 use crate::view::state::{batches_from, database, groups, marker, segments, transactions, uncommitted_rows};
 use crate::view::{GroupView, MarkerView, RowView, TransactionView};
 

@@ -1,6 +1,6 @@
 //! Stories of whole runs, and summaries of their rows.
 
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::node::{EventId, Instant};
 use crate::sim::{Event, Events};
 use crate::view::{RecordStory, Story, StoryBuilder};

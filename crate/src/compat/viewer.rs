@@ -5,9 +5,10 @@
 use super::difference::Difference;
 use super::story::RecordState;
 use crate::broker::PartitionEnds;
-use crate::experiment::expression::{Expr, Value};
-use crate::experiment::{BadConfig, Experiment, Lab, Presentation, Report, RunMode, Setting};
+use crate::experiment::{BadConfig, Experiment, Presentation, Report, RunMode};
+use crate::lab::{Lab, Setting};
 use crate::metadata::PartitionRegistration;
+use crate::script::expression::{Expr, Value};
 use crate::sim::{FrameAction, ProcessId, ReplayDiverged, WriteId};
 use crate::view::run::{Intervention, Run, WarmUp};
 use crate::view::{FrameRow, Inspected, RecordStory, Scene, SceneOptions, StepKind, Story, Unplayable, WhyLink};
@@ -282,7 +283,7 @@ impl Viewer {
         self.run().snapshot().scene(presentation, options)
     }
 
-    /// The value at the position of an expression read by [`crate::experiment::expression::observation`].
+    /// The value at the position of an expression read by [`crate::script::expression::observation`].
     pub fn evaluate(&self, expression: &Expr) -> Option<Value> {
         self.run().snapshot().evaluate(expression)
     }

@@ -3,7 +3,7 @@
 use super::sockets::Socket;
 use super::{CONTROLLER, Cluster, Event, SocketId};
 use crate::disk::Slice;
-use crate::experiment::host::{HostInput, UNREAD_BYTES_MAX};
+use crate::gateway::{HostInput, UNREAD_BYTES_MAX};
 use crate::network::socket_limits::{
     IDLE_AFTER, ORDINARY_BYTES_MAX, REQUEST_STALLED_AFTER, RESPONSE_STALLED_AFTER, SocketLimit,
 };

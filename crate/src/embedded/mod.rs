@@ -12,9 +12,10 @@ mod sockets;
 use std::ops::Range;
 
 use crate::disk::{Disk, MemoryDisk};
-use crate::experiment::host::{EntryKind, HostInput};
-use crate::experiment::{BadConfig, Client, ClientKind, Control, Lab, Member, NodeCommand};
+use crate::experiment::{BadConfig, Client, ClientKind, Control, Member, NodeCommand};
+use crate::gateway::{EntryKind, HostInput};
 use crate::intercept::{Interceptor, RequestFault};
+use crate::lab::Lab;
 use crate::metadata::MetadataImage;
 use crate::node::{Address, CallId, CloseReason, Command, Duration, Instant, Reply, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -29,7 +30,7 @@ use self::sockets::Socket;
 pub(crate) use self::recorder::{Status, VERSION};
 pub use self::setup::Setup;
 pub use self::sockets::SocketInput;
-pub use crate::experiment::host::{SocketEvent, SocketId};
+pub use crate::gateway::{SocketEvent, SocketId};
 
 /// A process has the number of its node id. The controller's is 0, and the brokers follow.
 const CONTROLLER: ProcessId = ProcessId(0);

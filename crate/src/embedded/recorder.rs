@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Cluster, Event, Setup};
-use crate::experiment::host::{Entry, EntryKind, Journal};
 use crate::findings::{Finding, FindingCause, Findings};
+use crate::gateway::{Entry, EntryKind, Journal};
 use crate::intercept::FaultStatus;
 use crate::node::{Duration, Instant};
 use crate::record::Codec;

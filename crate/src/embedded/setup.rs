@@ -1,11 +1,11 @@
 //! The nodes, settings and network of an embedded cluster. docs/javascript.md lists the defaults.
 
-use crate::experiment::host::gateway_address;
 use crate::experiment::reader::DEFAULT_APIS;
 use crate::experiment::{
-    BadConfig, Cluster, Experiment, FIXED_NODE_KEYS, Focus, Lab, Links, Opening, Role, ServerNode, Text,
-    simulated_address,
+    BadConfig, Cluster, Experiment, Focus, Links, Opening, Role, ServerNode, Text, simulated_address,
 };
+use crate::gateway::gateway_address;
+use crate::lab::{FIXED_NODE_KEYS, Lab};
 use crate::node::Duration;
 use crate::ordered::BTreeMap;
 use crate::sim::{LinkSpec, ProcessSpec, WorldSetup};

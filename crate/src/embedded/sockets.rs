@@ -3,11 +3,11 @@
 use bytes::Bytes;
 
 use super::{BrokerState, CONTROLLER, Cluster, Event, SocketEvent, SocketId};
-use crate::experiment::Lab;
-use crate::experiment::host::{Gateway, GatewayInput, HostInput, UNREAD_BYTES_MAX};
-use crate::experiment::real_client::shown_client_id;
 use crate::findings::FindingCause;
+use crate::gateway::real_client::shown_client_id;
+use crate::gateway::{Gateway, GatewayInput, HostInput, UNREAD_BYTES_MAX};
 use crate::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
+use crate::lab::Lab;
 use crate::node::{CloseReason, Instant};
 use crate::sim::ProcessId;
 use crate::wire::frame::{FRAME_BYTES_MAX, FrameSplitter, without_prefix};

@@ -1,6 +1,6 @@
 //! Direct control: what a reader can do to a running cluster and its clients, as data.
 //!
-//! [`super::Lab::check_control`] says whether a control applies, and [`super::Action::Control`] takes it.
+//! [`crate::lab::Lab::check_control`] says whether a control applies, and [`crate::lab::Action::Control`] takes it.
 
 use serde::{Deserialize, Serialize};
 

@@ -2,9 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::expression::Expr;
-use super::{FaultTransition, Measures, Role};
+use super::Role;
 use crate::node::Duration;
+use crate::script::Measures;
+use crate::script::expression::Expr;
 use crate::sim::{self, FrameAction, ProcessId, Verb};
 
 /// A `[[fault]]` of an experiment file.
@@ -51,6 +52,14 @@ pub enum NodeSelector {
     Node(i32),
     /// Evaluated when the fault starts.
     Told(Expr),
+}
+
+/// The start or the end of a fault.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FaultTransition {
+    Begins,
+    /// The fault ends, or the node that it stopped restarts.
+    Ends,
 }
 
 /// An end of a link.

@@ -6,13 +6,14 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::expression::{Expr, Value};
-use super::program::{ConsumerCall, StatementKind};
 use super::reader::FileError;
-use super::syntax::did_you_mean;
-use super::{Client, ClientKind, Direction, Experiment, Measures, Party, Report, Text};
+use super::{Client, ClientKind, Direction, Experiment, Party, Report, Text};
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
+use crate::script::Measures;
+use crate::script::expression::{Expr, Value};
+use crate::script::program::{ConsumerCall, StatementKind};
+use crate::script::syntax::did_you_mean;
 
 /// The first bytes of a compiled lesson. The format version follows as a big-endian `u16`.
 const MAGIC: &[u8; 8] = b"STEPLOG\0";

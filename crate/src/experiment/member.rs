@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use super::program::Program;
 use super::{ClientKind, Experiment, Role, ServerNode};
 use crate::broker::{Server, ServerConfig};
 use crate::client::{
@@ -15,6 +14,7 @@ use crate::log::LOG_SUFFIX;
 use crate::node::{Address, At, ConnId, Effect, Input, Instant, Node};
 use crate::ordered::BTreeMap;
 use crate::record::without_last_batches;
+use crate::script::program::Program;
 use crate::sim::{DiskLoss, Machine};
 
 /// All simulated brokers use the same port, because each node has its own host.
@@ -22,7 +22,7 @@ const BROKER_PORT: u16 = 9092;
 const CONTROLLER_PORT: u16 = 9093;
 
 /// Keys that default to the number of brokers, each with its highest default.
-pub(super) const INTERNAL_TOPIC_KEYS: [(&str, usize); 5] = [
+pub(crate) const INTERNAL_TOPIC_KEYS: [(&str, usize); 5] = [
     ("offsets.topic.replication.factor", 3),
     ("transaction.state.log.replication.factor", 3),
     ("transaction.state.log.min.isr", 2),
@@ -34,7 +34,7 @@ pub(super) const INTERNAL_TOPIC_KEYS: [(&str, usize); 5] = [
 pub enum Member {
     Server(Box<Server<MemoryDisk>>),
     Client(Box<ClientProcess>),
-    Tool(Box<super::tool_process::ToolProcess>),
+    Tool(Box<crate::lab::tool_process::ToolProcess>),
 }
 
 /// A client, with the configuration to recreate it after a restart.
@@ -130,7 +130,7 @@ impl Experiment {
     }
 
     /// `bootstrap.servers` in the simulated network.
-    pub(super) fn simulated_bootstrap(&self) -> String {
+    pub(crate) fn simulated_bootstrap(&self) -> String {
         let brokers: Vec<String> = self.brokers().map(|node| format!("{}:{BROKER_PORT}", node.host())).collect();
         brokers.join(",")
     }
@@ -168,7 +168,7 @@ impl Member {
     }
 
     /// What a terminal shows in front of a line of input for this process.
-    pub(super) fn prompt(&self) -> &'static str {
+    pub(crate) fn prompt(&self) -> &'static str {
         self.as_tool().map_or("", |tool| tool.prompt())
     }
 }
@@ -186,7 +186,7 @@ fn misplaced_group_key(client: &super::Client) -> Option<String> {
 
 impl ClientProcess {
     /// Checks that the client accepts these settings, without applying them.
-    pub(super) fn accepts(&self, keys: &BTreeMap<String, String>) -> Result<(), ConfigError> {
+    pub(crate) fn accepts(&self, keys: &BTreeMap<String, String>) -> Result<(), ConfigError> {
         self.client.clone().configure(keys)
     }
 }

@@ -15,51 +15,17 @@
 //! ```
 
 mod control;
-mod export;
-#[doc(hidden)]
-pub mod expression;
 mod fault;
-pub(crate) mod host;
-mod lab;
 mod lesson;
-mod measures;
-mod member;
-mod names;
-mod node_command;
-#[doc(hidden)]
-pub mod program;
-mod question;
+pub(crate) mod member;
 pub(crate) mod reader;
-pub(crate) mod real_client;
 mod report;
-mod runner;
 mod schema;
-mod suffix;
-#[doc(hidden)]
-pub mod syntax;
-mod tool_process;
-mod writer;
+pub(crate) mod writer;
 
-pub(crate) use control::CONTROL_TOKEN;
-pub(crate) use export::Export;
-pub(crate) use lab::RUN_MAX;
-#[cfg(not(target_arch = "wasm32"))]
-pub(crate) use lab::WARM_UP_MAX;
-pub(crate) use lab::{FIXED_NODE_KEYS, check_partition_count};
-pub(crate) use member::simulated_address;
-pub(crate) use runner::unfinished::Unfinished;
-pub(crate) use runner::{FaultStep, FaultStepKind, ProcessIds};
-
-pub use self::{
-    lab::{Lab, WarmUpError},
-    lesson::{Lesson, UnknownChoice, Variant},
-    measures::Measures,
-    member::BadConfig,
-    report::{Judged, Report},
-    schema::{Expected, Experiment, FactKind, RunMode, Text},
-};
-
+pub(crate) use self::control::CONTROL_TOKEN;
 pub(crate) use self::lesson::FrameFocus;
+pub(crate) use self::member::simulated_address;
 #[doc(hidden)]
 pub use self::{
     FaultKind as Harm, FaultTransition as Turn, NodeSelector as Whom, QueryKind as Asks, QueryResult as Answer,
@@ -71,16 +37,34 @@ pub use self::{
         Acknowledgement, ClientCommand, Control, ControlError, NodeCommand, Signal, Stream, Target, TransactionControl,
     },
     fault::*,
-    lab::{Action, EditedFile, Setting, TerminalLine, TerminalLineKind, TerminalView, TopicSummary},
     lesson::{
         Anchor, Bar, CellText, Challenge, Choice, ConsoleSetup, Counter, DecodeLessonError, FilesFocus, Fragment, Knob,
         KnobValue, Narration, NarrationStep, Prediction, Presentation, Tab,
     },
-    measures::*,
     member::{ClientConfig, Member},
-    names::Names,
-    question::{Field, QueryKind, QueryResult, Question},
     report::Ran,
-    runner::{DatabaseWrite, FaultTransition, Order, ProcessedRecord, Programs},
     schema::*,
+};
+pub use self::{
+    lesson::{Lesson, UnknownChoice, Variant},
+    member::BadConfig,
+    report::{Judged, Report},
+    schema::{Expected, Experiment, FactKind, RunMode, Text},
+};
+
+// The public paths of the private modules around an experiment.
+#[doc(hidden)]
+pub use crate::console::{EditedFile, TerminalLine, TerminalLineKind, TerminalView};
+#[doc(hidden)]
+pub use crate::lab::{Action, Setting, TopicSummary};
+#[doc(inline)]
+pub use crate::lab::{Lab, WarmUpError};
+#[doc(hidden)]
+pub use crate::runner::{DatabaseWrite, Order, ProcessedRecord, Programs};
+#[doc(inline)]
+pub use crate::script::Measures;
+#[doc(hidden)]
+pub use crate::script::{
+    Acked, Drained, Failure, Field, Names, Outcome, QueryKind, QueryResult, Question, Sent, Thrown, expression,
+    program, syntax,
 };

@@ -1,9 +1,10 @@
 //! The result of a run: each fact's value, its expected value, and whether it holds.
 
-use super::expression::{Ids, Value};
-use super::program::StatementKind;
-use super::{Expected, Experiment, Fact, FactKind, Measures, RunMode};
+use super::{Expected, Experiment, Fact, FactKind, RunMode};
 use crate::node::Duration;
+use crate::script::Measures;
+use crate::script::expression::{Ids, Value};
+use crate::script::program::StatementKind;
 
 /// What `steplog run --json` prints, and what the page shows beside the book's figures.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -4,12 +4,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::expression::{Expr, Value};
 use super::fault::Fault;
-use super::program::{Program, StatementKind};
 use crate::node::{Duration, Rule};
 use crate::ordered::BTreeMap;
 use crate::record::Codec;
+use crate::script::expression::{Expr, Value};
+use crate::script::program::{Program, StatementKind};
 
 /// A text in both of the book's languages.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

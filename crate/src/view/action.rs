@@ -3,8 +3,9 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::experiment::Control;
 pub use crate::experiment::Target;
-use crate::experiment::{Control, Setting};
+use crate::lab::Setting;
 use crate::node::Duration;
 use crate::sim::{FrameAction, Verb};
 

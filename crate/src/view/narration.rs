@@ -6,9 +6,9 @@ use super::explanation::Language;
 use super::observer::Observer;
 use super::state::servers;
 use super::{Outcome, Snapshot, StepFrame, files, step_frame};
-use crate::experiment::expression::{Expr, GroupObservation, Observation, Operator, Value};
 use crate::experiment::{Anchor, FilesFocus, Fragment, NarrationStep, Prediction, Presentation, Tab, Text};
 use crate::node::{EffectKind, Input, Note};
+use crate::script::expression::{Expr, GroupObservation, Observation, Operator, Value};
 use crate::sim::{Event, EventKind};
 
 /// A longer list is written as its first and last item.

@@ -10,8 +10,11 @@ use std::sync::Arc;
 use self::conclusion::Conclusion;
 use self::findings::{Ending, Run};
 use super::output::{ExitStatus, Output, escape_controls};
-use crate::experiment::{Experiment, Lab, Measures, Report, RunMode, Unfinished, Variant};
+use crate::experiment::{Experiment, Report, RunMode, Variant};
+use crate::lab::Lab;
 use crate::node::Duration;
+use crate::runner::Unfinished;
+use crate::script::Measures;
 use crate::sim::NoTrace;
 
 /// The options of `steplog run` that apply in every run mode.

@@ -3,7 +3,7 @@
 use super::observer::history::History;
 use super::run::Run;
 use super::{Inspected, Story};
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::sim::Event;
 
 #[derive(Clone, Copy)]

@@ -4,8 +4,8 @@ use serde::Serialize;
 
 use super::observer::Observer;
 use super::{Field, FrameKind, Inspected};
-use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{Direction, FrameFocus};
+use crate::script::syntax::did_you_mean;
 use crate::wire::messages::consumer_protocol::{ConsumerProtocolAssignment, ConsumerProtocolSubscription};
 use crate::wire::prefixed::decode_versioned;
 use crate::wire::{ApiKey, ErrorCode};

@@ -1,6 +1,7 @@
 //! The errors of a run.
 
-use crate::experiment::{BadConfig, WarmUpError};
+use crate::experiment::BadConfig;
+use crate::lab::WarmUpError;
 use crate::sim::ReplayDiverged;
 
 /// Why an experiment cannot be opened, or a position not be reached.

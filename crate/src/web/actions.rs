@@ -4,7 +4,7 @@ use tsify::Ts;
 use wasm_bindgen::prelude::*;
 
 use super::{Result, Session, list_to_js, to_js};
-use crate::experiment::TerminalView;
+use crate::console::TerminalView;
 use crate::view::session::{Controls, JournalEntry};
 
 #[wasm_bindgen]

@@ -7,10 +7,12 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use super::{Result, list_to_js, to_js};
-use crate::experiment::expression::{self, Value};
 use crate::experiment::reader::{self, Catalog};
-use crate::experiment::{Lab, Lesson, Names, Text};
+use crate::experiment::{Lesson, Text};
+use crate::lab::Lab;
 use crate::ordered::BTreeMap;
+use crate::script::Names;
+use crate::script::expression::{self, Value};
 use crate::sim::NoTrace;
 
 #[derive(Deserialize, Tsify)]

@@ -48,6 +48,6 @@ pub fn partition_directories() -> Vec<PathBuf> {
 
 /// The text of every experiment, and of those that test the Java generator.
 pub fn experiment_files() -> Vec<String> {
-    let experiments = list("tests/experiments", "").into_iter().map(|path| path.join("experiment.toml"));
+    let experiments = list("book/experiments", "").into_iter().map(|path| path.join("experiment.toml"));
     experiments.filter(|path| path.is_file()).chain(list("tests/java", ".toml")).map(text).collect()
 }

@@ -59,7 +59,7 @@ fn check(name: &str, shortcuts: &[(&[&str], ChallengeState)]) {
 
 /// Each line of `shortcuts.txt` beside an experiment is the expected state and link actions, separated by ` | `.
 fn check_with_shortcuts(name: &str) {
-    let path = format!("{}/tests/experiments/{name}/shortcuts.txt", env!("CARGO_MANIFEST_DIR"));
+    let path = format!("{}/book/experiments/{name}/shortcuts.txt", env!("CARGO_MANIFEST_DIR"));
     let text = std::fs::read_to_string(path).unwrap();
     let lines: Vec<Vec<&str>> =
         text.lines().filter(|line| !line.starts_with('#')).map(|line| line.split(" | ").collect()).collect();

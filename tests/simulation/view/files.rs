@@ -182,7 +182,7 @@ fn the_last_compaction_is_found_without_moving_the_position() {
 
 #[test]
 fn a_step_that_names_a_missing_field_or_two_things_is_reported() {
-    let text = include_str!("../../experiments/batch-anatomy/experiment.toml");
+    let text = include_str!("../../../book/experiments/batch-anatomy/experiment.toml");
     let read = |from, to| experiment::read_lesson("anatomy", "anatomy.toml", &text.replace(from, to));
     let error = read("batch = 0, field = \"batch_length\"", "batch = 0, offset = 0").unwrap_err();
     assert!(error.to_string().contains("`files` shows one thing"), "{error}");

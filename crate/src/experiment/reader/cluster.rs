@@ -8,11 +8,11 @@ use super::section::{Config, Section, without_positions};
 use super::source::{At, Read};
 use crate::config::{BrokerConfigs, TOPIC_KEYS, check_topic_configs};
 use crate::controller::check_topic_name;
-use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{Client, Cluster, Experiment, Member, Role, ServerNode, Topic};
 use crate::metadata::SUPPORTED_FEATURES;
 use crate::node::Rule;
 use crate::raft::METADATA_TOPIC;
+use crate::script::syntax::did_you_mean;
 
 pub(super) const ROLES: [(&str, Role); 2] = [("broker", Role::Broker), ("controller", Role::Controller)];
 

@@ -3,7 +3,7 @@
 use super::section::Section;
 use super::source::Read;
 use crate::experiment::ConsoleSetup;
-use crate::experiment::syntax::{excerpt, is_bare};
+use crate::script::syntax::{excerpt, is_bare};
 
 /// What fits in the empty console of a phone.
 const COMMANDS_MAX: usize = 8;

@@ -5,9 +5,9 @@ use std::ops::Range;
 use serde::Serialize;
 
 use super::{Catalog, FileError, check_lesson};
-use crate::experiment::syntax::{is_bare, split_string};
-use crate::experiment::{expression, program};
 use crate::ordered::BTreeMap;
+use crate::script::syntax::{is_bare, split_string};
+use crate::script::{expression, program};
 
 /// An error or a warning in an experiment file. Offsets count UTF-16 code units, as JavaScript's strings do.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

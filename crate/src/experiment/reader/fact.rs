@@ -5,9 +5,10 @@ use super::presentation::type_of;
 use super::scenario::{Reader, both};
 use super::section::{Node, ONLY_KEY, Section, int_of, literal};
 use super::source::{At, Read};
-use crate::experiment::expression::{self, Expr, Type, Value};
-use crate::experiment::syntax::duration;
-use crate::experiment::{Book, Expected, Fact, FactKind, Names, Source as Recorded};
+use crate::experiment::{Book, Expected, Fact, FactKind, Source as Recorded};
+use crate::script::Names;
+use crate::script::expression::{self, Expr, Type, Value};
+use crate::script::syntax::duration;
 
 const KINDS: [(&str, FactKind); 2] = [("structural", FactKind::Structural), ("timing", FactKind::Timing)];
 

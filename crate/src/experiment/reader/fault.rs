@@ -5,13 +5,14 @@ use super::scenario::Reader;
 use super::section::Section;
 use super::source::{Read, Source};
 use crate::broker::config::list;
-use crate::experiment::expression::{self, Expr};
-use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{
-    Direction, Fault, FaultKind, FaultTransition, FrameFault, Names, NodeSelector, Party, Restart, Role, ServerNode,
-    StopMode, Until, When,
+    Direction, Fault, FaultKind, FaultTransition, FrameFault, NodeSelector, Party, Restart, Role, ServerNode, StopMode,
+    Until, When,
 };
 use crate::node::Duration;
+use crate::script::Names;
+use crate::script::expression::{self, Expr};
+use crate::script::syntax::did_you_mean;
 use crate::sim::{FrameAction, Verb};
 use crate::wire::api;
 

@@ -5,9 +5,9 @@ use toml::de::{DeTable, DeValue};
 use super::section::{Node, Section, scalar_text, translations, trimmed};
 use super::source::{At, Read, Source};
 use crate::experiment::lesson::check_choice;
-use crate::experiment::syntax::is_bare;
 use crate::experiment::{Knob, KnobValue, UnknownChoice, Variant};
 use crate::ordered::BTreeMap;
+use crate::script::syntax::is_bare;
 
 /// What fits beside the views on one screen.
 const KNOBS_MAX: usize = 3;

@@ -1,8 +1,8 @@
 //! Limits on the size of an experiment, so that a typo gets an error instead of exhausting memory.
 
-use crate::experiment::program::{Action, Datum, Program, StatementKind, Step};
-use crate::experiment::syntax::SyntaxError;
 use crate::experiment::{Experiment, Topic};
+use crate::script::program::{Action, Datum, Program, StatementKind, Step};
+use crate::script::syntax::SyntaxError;
 
 pub(super) const NODES_MAX: usize = 50;
 pub(super) const CLIENTS_MAX: usize = 500;

@@ -31,9 +31,10 @@ use self::scenario::Reader;
 use self::section::Section;
 pub use self::source::FileError;
 use self::source::{At, Read, Source};
-use super::syntax::did_you_mean;
-use super::{Experiment, Lesson, Names, Presentation, Variant};
+use super::{Experiment, Lesson, Presentation, Variant};
 use crate::pasted::Pasted;
+use crate::script::Names;
+use crate::script::syntax::did_you_mean;
 
 /// The top-level keys that describe the lesson. All others describe the scenario, which a twin replaces.
 const LESSON_KEYS: [&str; 7] = ["lesson", "knob", "counter", "bar", "step", "challenge", "console"];
@@ -48,7 +49,7 @@ pub(crate) struct Catalog<'a> {
 impl<'a> Catalog<'a> {
     /// What errors call a built-in experiment's file.
     pub fn file_of(name: &str) -> String {
-        format!("tests/experiments/{name}/experiment.toml")
+        format!("book/experiments/{name}/experiment.toml")
     }
 
     fn text_of(self, source: Source<'_>, name: At<&str>) -> Read<&'a str> {

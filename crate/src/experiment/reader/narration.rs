@@ -1,7 +1,8 @@
 //! Splits the text of a step into literal text and `{expression}`s, and checks that its markup is balanced.
 
-use crate::experiment::syntax::{SyntaxError, outside_strings};
-use crate::experiment::{Fragment, Knob, Names, expression};
+use crate::experiment::{Fragment, Knob};
+use crate::script::syntax::{SyntaxError, outside_strings};
+use crate::script::{Names, expression};
 
 pub(super) fn parse(text: &str, names: &Names<'_>, knobs: &[Knob]) -> Result<Vec<Fragment>, SyntaxError> {
     let text = text.trim_end();

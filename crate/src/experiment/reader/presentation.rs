@@ -6,12 +6,13 @@ use super::scenario::both;
 use super::section::{Node, Section, literal};
 use super::source::{At, Read, Source};
 use super::{console, fault, narration};
-use crate::experiment::expression::{self, Expr, Type, Value};
-use crate::experiment::syntax::Cursor;
 use crate::experiment::{
-    Anchor, Bar, CellText, Challenge, Choice, Counter, Experiment, FilesFocus, FrameFocus, Knob, Names, Narration,
+    Anchor, Bar, CellText, Challenge, Choice, Counter, Experiment, FilesFocus, FrameFocus, Knob, Narration,
     NarrationStep, Prediction, Presentation, Tab,
 };
+use crate::script::Names;
+use crate::script::expression::{self, Expr, Type, Value};
+use crate::script::syntax::Cursor;
 
 /// What fits in one row on a phone.
 const COUNTERS_MAX: usize = 4;

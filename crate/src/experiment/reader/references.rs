@@ -1,10 +1,10 @@
 //! Checks what a program says about other parts of the file: the producer it uses, the ids it names, and the settings
 //! that it needs or restarts with.
 
-use crate::experiment::program::{ConsumerCall, On, Program, Query, StatementKind};
-use crate::experiment::syntax::{SyntaxError, did_you_mean};
 use crate::experiment::{ClientKind, Experiment, Member};
 use crate::node::{AdminCommand, ConfigResource};
+use crate::script::program::{ConsumerCall, On, Program, Query, StatementKind};
+use crate::script::syntax::{SyntaxError, did_you_mean};
 
 pub(super) fn check(experiment: &Experiment, program: &Program) -> Vec<SyntaxError> {
     let mut errors = Vec::new();

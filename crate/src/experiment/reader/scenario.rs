@@ -9,14 +9,15 @@ use super::limits::{self, CLIENTS_MAX};
 use super::references;
 use super::section::{Section, without_positions};
 use super::source::{At, Read, Source};
-use crate::experiment::expression::Expr;
-use crate::experiment::program::{self, Program};
-use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{
-    ADMIN, Ask, Client, ClientKind, Experiment, Fact, Focus, LeftOut, Links, Names, Opening, Presentation, RunMode,
-    Text, Topic, Variant,
+    ADMIN, Ask, Client, ClientKind, Experiment, Fact, Focus, LeftOut, Links, Opening, Presentation, RunMode, Text,
+    Topic, Variant,
 };
 use crate::node::Duration;
+use crate::script::Names;
+use crate::script::expression::Expr;
+use crate::script::program::{self, Program};
+use crate::script::syntax::did_you_mean;
 use crate::sim::LinkSpec;
 use crate::wire::api;
 

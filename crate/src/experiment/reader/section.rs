@@ -6,10 +6,10 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 use super::source::{At, FileError, Read, Source};
-use crate::experiment::expression::Value;
-use crate::experiment::syntax::{self, DURATION, did_you_mean, excerpt};
 use crate::experiment::{Party, Text};
 use crate::node::Duration;
+use crate::script::expression::Value;
+use crate::script::syntax::{self, DURATION, did_you_mean, excerpt};
 
 /// The key with which a table in a list exists only for some knob values.
 pub const ONLY_KEY: &str = "only";

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 
 use serde::{Deserialize, Serialize};
 
-use crate::experiment::syntax::SyntaxError;
+use crate::script::syntax::SyntaxError;
 
 /// No more errors are recorded: nobody reads that many.
 const ERRORS_MAX: usize = 50;

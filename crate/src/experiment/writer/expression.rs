@@ -1,8 +1,8 @@
 //! Writes expressions and the tokens of programs as their parsers read them.
 
-use crate::experiment::expression::{AnswerField, BatchField, Expr, FUNCTIONS, Ids, Operator, SendState, Texts, Value};
-use crate::experiment::syntax::is_name;
 use crate::node::Duration;
+use crate::script::expression::{AnswerField, BatchField, Expr, FUNCTIONS, Ids, Operator, SendState, Texts, Value};
+use crate::script::syntax::is_name;
 
 /// A string in quotes, without placeholders.
 pub(in crate::experiment) fn quoted(text: &str) -> String {

@@ -16,7 +16,6 @@ use crate::broker::{Server, ServerConfig};
 use crate::config::Listener;
 use crate::controller::SUPPORTED_FEATURES;
 use crate::disk::{Disk, DiskError, MemoryDisk};
-use crate::experiment::syntax::did_you_mean;
 use crate::native::file_disk::WriteBuffer;
 use crate::native::logging::{self, LoggedServer, SERVER};
 use crate::native::nodes::choose_port;
@@ -27,6 +26,7 @@ use crate::native::server_disk::{flush_on_file, open_disk};
 use crate::native::server_settings::{DynamicLimits, Sources, advertise_chosen_ports, is_wildcard, shell_limits};
 use crate::native::shell::{self, Clock, End, Flusher, Order, Parts, Report, Routes};
 use crate::node::{Address, CallId, Command, ExitReason, NewTopic, Note};
+use crate::script::syntax::did_you_mean;
 
 /// A controlled shutdown that takes longer than this is explained in the log.
 const SLOW_SHUTDOWN: Duration = Duration::from_secs(10);

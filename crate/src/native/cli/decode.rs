@@ -12,8 +12,8 @@ use serde_json::{Value as Json, json};
 
 use self::reading::{LengthPrefix, Reading};
 use super::{Outcome, print};
-use crate::experiment::syntax::did_you_mean;
 use crate::native::text;
+use crate::script::syntax::did_you_mean;
 use crate::view::{Field, frame_fields};
 use crate::wire::schema::Kind;
 use crate::wire::{ApiKey, ErrorCode, RequestFrame, WireError, WireErrorKind, json, messages};

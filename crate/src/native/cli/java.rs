@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use super::knobs::Knobs;
 use super::{Outcome, print, remark};
-use crate::experiment::program::JavaListing;
-use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{ClientKind, Experiment};
+use crate::script::program::JavaListing;
+use crate::script::syntax::did_you_mean;
 
 /// Begins the last line of a written file.
 const CHECKSUM: &str = "// Checksum, by which steplog detects edits: ";

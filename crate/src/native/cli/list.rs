@@ -80,7 +80,7 @@ fn node(node: &ServerNode) -> Json {
     json!({ "id": node.id, "roles": node.roles.iter().copied().map(Role::name).collect::<Vec<_>>(), "config": node.config })
 }
 
-/// Its program's steps are those of [`crate::experiment::program::What`].
+/// Its program's steps are those of [`crate::script::program::What`].
 fn client(experiment: &Experiment, client: &Client) -> Json {
     let program = experiment.program_of(&client.name);
     json!({

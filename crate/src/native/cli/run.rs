@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use super::knobs::Knobs;
 use super::{Outcome, print_output};
-use crate::experiment::syntax::duration;
 use crate::experiment::{Ran, Report, RunMode, Variant};
 use crate::native::run_mode::{self, Hooks, RunModeError};
 use crate::node::{Address, Duration};
+use crate::script::syntax::duration;
 use crate::view::report::{self, RunOptions, RunResults};
 
 const AFTER_HELP: &str = "\

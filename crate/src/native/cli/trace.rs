@@ -10,7 +10,7 @@ use serde_json::{Map, Value as Json, json};
 use super::knobs::Knobs;
 use super::run::parse_instant;
 use super::{Outcome, print};
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::node::{Command, ConnId, Duration, EffectKind, Input, Instant, Note, Reply};
 use crate::sim::{self, Cause, Event, EventKind, Fault, Frame, Frames, ProcessId, Store, WriteId};
 use crate::wire::ApiKey;

@@ -1,6 +1,6 @@
 //! Experiments as files: finds one by name or path and gives its text to the reader.
 //!
-//! In: `tests/experiments/<name>/experiment.toml`. Out: a [`Lesson`], or the [`Experiment`] of its default variant.
+//! In: `book/experiments/<name>/experiment.toml`. Out: a [`Lesson`], or the [`Experiment`] of its default variant.
 //! The project's own are part of the binary, so `steplog run NAME` works anywhere.
 
 mod catalog;
@@ -11,8 +11,8 @@ use std::io::Write;
 
 use self::file::File;
 use crate::experiment::reader::{self, Catalog};
-use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{Experiment, Lesson};
+use crate::script::syntax::did_you_mean;
 
 pub use crate::experiment::reader::FileError;
 #[doc(hidden)]

@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use tokio::sync::mpsc;
 
 use super::RunModeError;
-use crate::experiment::{ClientConfig, Order, Party, Programs};
+use crate::experiment::{ClientConfig, Party};
 use crate::native;
 use crate::native::proxy::Proxies;
 use crate::native::shell::{Clock, Handle};
 use crate::node::{CallId, Command, Instant, Reply, Rng};
+use crate::runner::{Order, Programs};
 
 #[derive(Debug)]
 pub struct ClientReply {

@@ -7,13 +7,13 @@ use tokio::sync::mpsc;
 use super::clients::{ClientReply, Clients};
 use super::progress::Progress;
 use super::{Cluster, NodeChange, NodeEvent, Ran, RunModeError};
-use crate::experiment::{
-    FaultStep, FaultStepKind, Order, Party, ProcessIds, Programs, RUN_MAX, Unfinished, WARM_UP_MAX,
-};
+use crate::experiment::Party;
+use crate::lab::{RUN_MAX, WARM_UP_MAX};
 use crate::native::os::StopSignals;
 use crate::native::proxy::{FaultTriggered, Proxies};
 use crate::native::shell::Clock;
 use crate::node::{Duration, Instant};
+use crate::runner::{FaultStep, FaultStepKind, Order, ProcessIds, Programs, Unfinished};
 use crate::sim::{Fault, ProcessId};
 
 pub struct Director {

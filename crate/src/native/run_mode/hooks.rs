@@ -9,10 +9,11 @@ use std::sync::Arc;
 use tokio::sync::mpsc;
 
 use super::{Cluster, NODE_VERBS, NodeChange, NodeEvent, RunModeError, comparison, node_faults};
-use crate::experiment::{Experiment, FaultKind, Measures, Party};
+use crate::experiment::{Experiment, FaultKind, Party};
 use crate::native::shell::Clock;
 use crate::native::{os, probe};
 use crate::node::{Address, Instant};
+use crate::script::Measures;
 use crate::sim::{Fault, Verb};
 
 /// How often a starting node is probed.

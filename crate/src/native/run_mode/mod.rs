@@ -13,11 +13,13 @@ mod progress;
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::experiment::{Experiment, Measures, Programs, Role, Unfinished};
+use crate::experiment::{Experiment, Role};
 use crate::native::os;
 use crate::native::proxy::Proxies;
 use crate::native::shell::Clock;
 use crate::node::{Address, Duration, Instant};
+use crate::runner::{Programs, Unfinished};
+use crate::script::Measures;
 use crate::sim::{Fault, ProcessId, Verb};
 
 use self::progress::Progress;

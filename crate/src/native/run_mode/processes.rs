@@ -9,7 +9,7 @@ use tokio::sync::mpsc;
 
 use super::{Cluster, NodeChange, NodeEvent, RunModeError, node_faults};
 use crate::config::properties;
-use crate::experiment::{Experiment, Measures, Party, Role, ServerNode};
+use crate::experiment::{Experiment, Party, Role, ServerNode};
 use crate::log::LOG_SUFFIX;
 use crate::native::file_disk::remove_directory;
 use crate::native::nodes::{NodeProcess, Ports, ProcessEvent, TemporaryDirectory};
@@ -19,6 +19,7 @@ use crate::native::proxy::{Proxies, route_arguments};
 use crate::native::shell::Clock;
 use crate::node::{Address, TopicPartition};
 use crate::record::Batches;
+use crate::script::Measures;
 use crate::sim::{DiskLoss, Fault, Verb};
 
 const START_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(30);

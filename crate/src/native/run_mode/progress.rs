@@ -4,8 +4,8 @@ use std::cell::Cell;
 
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
 
-use crate::experiment::Programs;
 use crate::node::{Duration, Instant};
+use crate::runner::Programs;
 
 const REFRESH: Duration = Duration::from_ms(100);
 

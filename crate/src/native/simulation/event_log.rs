@@ -1,6 +1,6 @@
 //! Formats events for `steplog simulate --trace`: one line per fault, client call, reply and note.
 
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::node::{EffectKind, Input, Reply};
 use crate::sim::{Event, EventKind};
 

@@ -12,7 +12,8 @@ mod stories;
 use std::sync::Arc;
 
 use super::experiment;
-use crate::experiment::{Experiment, Lab, RunMode};
+use crate::experiment::{Experiment, RunMode};
+use crate::lab::Lab;
 use crate::node::{Duration, Invariant, Rule, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::sim::{self, Event, InvariantViolation, Invariants, Replayable};

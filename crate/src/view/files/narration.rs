@@ -3,9 +3,9 @@
 use super::segment::visit_records;
 use super::{Directory, File, FileKind, entries, replica};
 use crate::experiment::FilesFocus;
-use crate::experiment::expression::{Argument, FileObservation, Value};
 use crate::log::log_directory_name;
 use crate::node::TopicPartition;
+use crate::script::expression::{Argument, FileObservation, Value};
 use crate::view::observer::Observer;
 
 /// The files of the leader, or of this broker.

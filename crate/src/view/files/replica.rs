@@ -7,7 +7,7 @@ use super::{Directory, File, FileInfo, FileKind};
 use crate::broker::Server;
 use crate::config::topic_key;
 use crate::disk::{Disk, FileId, MemoryDisk};
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::log::parse_log_directory_name;
 use crate::node::TopicPartition;
 use crate::view::Snapshot;

@@ -23,7 +23,8 @@ pub(crate) use version_1::Translation;
 use std::fmt;
 
 use super::action::{Entry, FrameFaultKind, Target, TimePosition, UserAction};
-use crate::experiment::{Experiment, Setting};
+use crate::experiment::Experiment;
+use crate::lab::Setting;
 
 /// A link is limited to this many of the actions that each compute a whole run, such as settings.
 pub(crate) const ACTIONS_MAX: usize = 100;

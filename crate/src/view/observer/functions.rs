@@ -6,14 +6,15 @@ use super::consumption::Consumed;
 use super::history::{Send, SendState, Sender};
 use super::logs::{LogTotals, Metadata, Presence, ReplicaLog};
 use super::{Observer, display_text};
-use crate::experiment::expression::{
-    Argument, ClientObservation, Context, GroupObservation, Ids, LogObservation, Observation, SendObservation,
-    ShareObservation, Texts, TotalObservation, TransactionObservation, Value,
-};
-use crate::experiment::{Field, Measures, Party, Role};
+use crate::experiment::{Party, Role};
 use crate::node::{FetchedBatch, TopicPartition};
 use crate::ordered::BTreeSet;
 use crate::record::Batch;
+use crate::script::expression::{
+    Argument, ClientObservation, Context, GroupObservation, Ids, LogObservation, Observation, SendObservation,
+    ShareObservation, Texts, TotalObservation, TransactionObservation, Value,
+};
+use crate::script::{Field, Measures};
 use crate::view::{FrameKind, RecordMark, state};
 
 impl Context for Observer<'_> {

@@ -1,6 +1,7 @@
 //! How a lesson ends: its counters and the text of its last step.
 
-use crate::experiment::{Measures, Variant};
+use crate::experiment::Variant;
+use crate::script::Measures;
 use crate::view::{Explanation, Reading, ReadingValue, SceneOptions};
 
 #[derive(Debug, Default)]

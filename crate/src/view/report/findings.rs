@@ -1,11 +1,13 @@
 //! What a run must report besides its facts: programs that failed or did not finish, faults that never began, facts
 //! without a value, and programs that lack a `flush` or a `wait for`.
 
-use crate::experiment::expression::{Expr, Ids, Value};
-use crate::experiment::program::{Program, StatementKind};
-use crate::experiment::syntax::excerpt;
-use crate::experiment::{ClientKind, Experiment, Fault, FaultKind, Measures, Report, Unfinished, Variant, When};
+use crate::experiment::{ClientKind, Experiment, Fault, FaultKind, Report, Variant, When};
 use crate::node::{AdminCommand, Duration};
+use crate::runner::Unfinished;
+use crate::script::Measures;
+use crate::script::expression::{Expr, Ids, Value};
+use crate::script::program::{Program, StatementKind};
+use crate::script::syntax::excerpt;
 
 /// Why a run stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -4,9 +4,9 @@ use serde::Serialize;
 
 use super::findings::Run;
 use super::trace_hash;
-use crate::experiment::expression::Value;
 use crate::experiment::{Expected, Judged};
 use crate::ordered::BTreeMap;
+use crate::script::expression::Value;
 
 #[derive(Serialize)]
 struct JsonReport<'a> {

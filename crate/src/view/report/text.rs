@@ -3,9 +3,10 @@
 use super::Conclusion;
 use super::findings::{Ending, Run, seconds};
 use super::trace_hash;
-use crate::experiment::expression::{Expr, Value};
-use crate::experiment::{Expected, Experiment, Fact, FactKind, Judged, Measures, RunMode};
+use crate::experiment::{Expected, Experiment, Fact, FactKind, Judged, RunMode};
 use crate::ordered::BTreeMap;
+use crate::script::Measures;
+use crate::script::expression::{Expr, Value};
 use crate::view::file_text;
 use crate::view::output::escape_controls;
 use crate::view::table;

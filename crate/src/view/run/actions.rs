@@ -1,7 +1,8 @@
 //! Actions during a run: finding their position, taking them, and listing them for a journal.
 
 use super::Run;
-use crate::experiment::{Action, CONTROL_TOKEN, Control, Setting};
+use crate::experiment::{CONTROL_TOKEN, Control};
+use crate::lab::{Action, Setting};
 use crate::node::{CallId, Command, Input};
 use crate::sim::{Event, EventKind, Fault, FrameAction, ReplayDiverged, WriteId};
 use crate::view::action::{Entry, FrameFaultKind, TimePosition, UserAction};

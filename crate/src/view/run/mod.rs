@@ -25,9 +25,12 @@ use super::action::TimePosition;
 use super::observer::history::History;
 use super::story::{StepKind, Story, StoryBuilder, since};
 use super::{Snapshot, Unplayable};
-use crate::experiment::{Experiment, Failure, Lab, RUN_MAX, Unfinished};
+use crate::experiment::Experiment;
+use crate::lab::{Lab, RUN_MAX};
 use crate::node::Instant;
 use crate::ordered::BTreeMap;
+use crate::runner::Unfinished;
+use crate::script::Failure;
 use crate::sim::{Event, ReplayDiverged, Replayable};
 
 /// One year. It keeps arithmetic on instants from overflowing.

@@ -5,8 +5,9 @@
 use std::cell::OnceCell;
 use std::collections::VecDeque;
 
-use crate::experiment::{Action, Lab, ProcessedRecord};
+use crate::lab::{Action, Lab};
 use crate::node::{EventId, Instant};
+use crate::runner::ProcessedRecord;
 use crate::sim::{Event, Events, NoTrace, ReplayDiverged, Replayable, Trace};
 
 /// A replay compares its state hash with the first run's every so many events.

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use super::Run;
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::sim::Replayable;
 use crate::view::observer::history::History;
 use crate::view::state;

@@ -16,9 +16,9 @@ use super::observer::consumption::Consumed;
 use super::observer::history::{OlderRecords, client_of, node_of};
 use super::{Snapshot, state};
 use crate::config::broker_key;
-use crate::experiment::expression::{Expr, Value};
 use crate::experiment::{ClientKind, Presentation, Role, Text};
 use crate::node::Duration;
+use crate::script::expression::{Expr, Value};
 
 const OUTPUT_LINES_MAX: usize = 200;
 

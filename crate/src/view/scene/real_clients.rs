@@ -3,7 +3,7 @@
 use super::clients::{Card, network};
 use super::types::{ClientView, CommittedView, RealClientView, SceneOptions, Status};
 use crate::experiment::ClientKind;
-use crate::experiment::real_client::RealClient;
+use crate::gateway::real_client::RealClient;
 use crate::view::observer::Observer;
 use crate::view::observer::history::{ClientHistory, Sender};
 

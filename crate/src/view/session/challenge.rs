@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::{Session, SessionError};
 use crate::experiment::Text;
-use crate::experiment::expression::{ClientObservation, Expr, Ids, Observation, SendObservation, Value};
+use crate::script::expression::{ClientObservation, Expr, Ids, Observation, SendObservation, Value};
 use crate::view::observer::Observer;
 
 /// The lists and functions that read single records. A summarized history has only the newest of those.

@@ -3,8 +3,8 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
-use crate::experiment::expression::Value;
 use crate::experiment::{Expected, Fact, FactKind, Judged, RunMode, Text};
+use crate::script::expression::Value;
 use crate::sim::{self, InvariantViolation};
 use crate::view::quantity::{Quantities, Quantity};
 use crate::view::run::Run;

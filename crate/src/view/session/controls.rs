@@ -3,10 +3,12 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
+use crate::console::TerminalView;
 use crate::experiment::{
-    Acknowledgement, Client, ClientCommand, ClientKind, Control, Lab, NodeCommand, Role, ServerNode, Stream,
-    TerminalView, TopicSummary, TransactionControl,
+    Acknowledgement, Client, ClientCommand, ClientKind, Control, NodeCommand, Role, ServerNode, Stream,
+    TransactionControl,
 };
+use crate::lab::{Lab, TopicSummary};
 use crate::view::UserAction;
 use crate::view::story::since;
 

@@ -1,7 +1,8 @@
 //! The current branch as an experiment file.
 
 use super::{Session, SessionError};
-use crate::experiment::{Control, Export, Target};
+use crate::experiment::{Control, Target};
+use crate::lab::Export;
 use crate::node::Duration;
 use crate::view::action::{Entry, UserAction};
 

@@ -1,7 +1,8 @@
 //! What defines a branch: knob values, settings from the start, and actions during the run.
 
 use crate::config::{BrokerConfigs, check_topic_configs};
-use crate::experiment::{BadConfig, Experiment, Lesson, Member, Role, UnknownChoice, Variant, check_partition_count};
+use crate::experiment::{BadConfig, Experiment, Lesson, Member, Role, UnknownChoice, Variant};
+use crate::lab::check_partition_count;
 use crate::ordered::BTreeMap;
 use crate::view::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, Target, UserAction};
 use crate::view::link::ACTIONS_MAX;

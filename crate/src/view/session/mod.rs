@@ -42,9 +42,10 @@ use self::replay::Replay;
 use super::link::Translation;
 use super::run::Run;
 use super::{Inspected, Scene, SceneOptions, Shot, StepKind, Story, storyboard};
-use crate::experiment::expression::{Expr, Value};
-use crate::experiment::{Lab, Lesson, Variant};
+use crate::experiment::{Lesson, Variant};
+use crate::lab::Lab;
 use crate::ordered::BTreeMap;
+use crate::script::expression::{Expr, Value};
 use crate::sim::Event;
 
 pub struct Session {

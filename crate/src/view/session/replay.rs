@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use super::journal::Journal;
-use crate::experiment::{Experiment, Lab, Lesson, Presentation};
+use crate::experiment::{Experiment, Lesson, Presentation};
+use crate::lab::Lab;
 use crate::view::action::{Entry, TimePosition, UserAction};
 use crate::view::run::{Intervention, Placement, Run, WarmUp};
 use crate::view::{Narrator, Outcome, StepView, Unplayable};

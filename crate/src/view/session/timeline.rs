@@ -3,7 +3,8 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
-use crate::experiment::{Lab, Role, Text};
+use crate::experiment::{Role, Text};
+use crate::lab::Lab;
 use crate::view::{Lane, StepView};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]

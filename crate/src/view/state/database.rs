@@ -2,7 +2,8 @@
 
 use serde::Serialize;
 
-use crate::experiment::{DatabaseWrite, Lab};
+use crate::lab::Lab;
+use crate::runner::DatabaseWrite;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]

@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::{CoordinatorView, coordinator, latest_leader, servers};
 use crate::config::broker_key;
 use crate::coordinator::group::{GroupSnapshot, MemberSnapshot};
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::node::{GroupState, TopicPartition};
 use crate::ordered::BTreeSet;
 use crate::view::observer::history::History;

@@ -21,7 +21,7 @@ use crate::broker::{PartitionEnds, Server};
 use crate::config::BrokerKey;
 use crate::coordinator::partition_for;
 use crate::disk::MemoryDisk;
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::sim::ProcessState;
 
 /// The broker that coordinates a group or a transactional id.

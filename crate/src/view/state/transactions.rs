@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::{CoordinatorView, batches_from, coordinator, segments, servers};
 use crate::config::broker_key;
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::node::TopicPartition;
 use crate::record::{Batch, EndTransactionMarker};
 

@@ -3,7 +3,7 @@
 //! Each carries a text that is the same in every language: a name, a Kafka state or a Java call.
 
 use super::{MarkKind, StoryBuilder};
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::node::{
     AcknowledgeType, CallId, Command, EffectKind, Note, RecordState, RemovalReason, Reply, SeekTo, ShareTransition,
     SubscribeTo, TopicPartition, TransactionCommand, TransitionCause,

@@ -2,7 +2,7 @@
 
 use super::StoryBuilder;
 use super::coordination::Label;
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::node::{CallId, Command, EffectKind, Input, Note, Reply, TopicPartition};
 use crate::sim::{Event, EventKind, Fault, WriteId};
 use crate::view::fault::{Appearance, lane_process, parameter};

@@ -1,7 +1,7 @@
 //! Tracks every record that a program sent: its requests, appends and callback.
 
 use super::{Story, StoryBuilder};
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::node::{
     CallId, Command, ConnId, Effect, EffectKind, EventId, Exception, Input, Note, Reply, TopicPartition,
 };

@@ -1,7 +1,8 @@
 //! The lanes and partitions of a story, which may be added at any time, and the partitions' leader and ISR changes.
 
 use super::{Decision, Lane, ShownPartition, StoryBuilder};
-use crate::experiment::{ADMIN, Lab};
+use crate::experiment::ADMIN;
+use crate::lab::Lab;
 use crate::node::{Note, TopicPartition};
 use crate::sim::{Event, ProcessId};
 use crate::view::observer::history::{client_of, node_of};

@@ -3,8 +3,8 @@
 use super::past::Past;
 use super::{Finding, WhyKind, WhyLink, WhyQuery, WhyReason};
 use crate::client::ConsumerSettings;
-use crate::experiment::ProcessedRecord;
 use crate::node::{Command, EffectKind, Input, Note, Observation, RemovalReason, Reply, TopicPartition};
+use crate::runner::ProcessedRecord;
 use crate::sim::{Event, EventKind, Fault, ProcessId};
 use crate::view::observer::consumption::Consumed;
 use crate::view::observer::history::client_of;

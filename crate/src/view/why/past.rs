@@ -1,7 +1,7 @@
 //! The events up to a run's position, the faults among them, and their links.
 
 use super::{WhyKind, WhyLink};
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::node::EventId;
 use crate::sim::{Event, EventKind, Events, Fault, ProcessId};
 use crate::view::Story;

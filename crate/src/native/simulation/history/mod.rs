@@ -17,7 +17,7 @@ use super::scenario::{AUDITOR, EXPIRING_TOPIC, OUTPUT_TOPIC};
 use crate::config::broker_key;
 use crate::coordinator::partition_for;
 use crate::disk::MemoryDisk;
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::node::{
     CallId, Command, Duration, EffectKind, GroupState, Input, Instant, Invariant, Note, Reply, TopicPartition,
 };

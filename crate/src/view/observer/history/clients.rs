@@ -6,12 +6,13 @@ use super::offset_set::OffsetSet;
 use super::partitions::is_user_topic;
 use super::sends::ProducerBatch;
 use super::{History, Send, SendState, Sender, kept};
-use crate::experiment::program::Program;
-use crate::experiment::{Lab, ProcessedRecord};
+use crate::lab::Lab;
 use crate::node::{
     CallId, Command, ConsumerRecord, EffectKind, Input, Note, RawResponse, RebalanceEvent, Reply, TopicPartition,
 };
 use crate::ordered::BTreeMap;
+use crate::runner::ProcessedRecord;
+use crate::script::program::Program;
 use crate::sim::{Event, EventKind, WriteId};
 use crate::view::run::{Processing, Recording};
 use crate::wire::ErrorCode;

@@ -19,7 +19,7 @@ use self::clients::ProcessedOffsets;
 use self::sends::Sends;
 use self::shares::Shares;
 use self::terminals::TerminalHistory;
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::node::{EffectKind, Input, Note, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sim::{Event, EventKind, Fault, FrameAction, LostWhy, ProcessId, WriteId};

@@ -6,7 +6,7 @@ pub(in crate::view) use replica::{Decoded, Entry, ReplicaLog, decode};
 
 use super::history::{Append, History, Leadership, PartitionHistory, Send, SendState, TAIL_OFFSETS};
 use crate::config::topic_key;
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::metadata::PartitionRegistration;
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use bytes::Bytes;
 
-use crate::experiment::Lab;
+use crate::lab::Lab;
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
 use crate::record::{Batch, EndTransactionMarker};

@@ -1,0 +1,73 @@
+//! Completion of the last word of a command line.
+
+use crate::lab::Lab;
+use crate::ordered::BTreeSet;
+use crate::sh::without_prompt;
+use crate::tools::{ToolKind, command_line, dump_log};
+
+const DOCKER_COMMANDS: [&str; 8] = ["exec", "kill", "pause", "ps", "restart", "start", "stop", "unpause"];
+
+impl Lab {
+    /// The whole words that can replace the last one, sorted. A directory ends in `/`.
+    pub(crate) fn complete(&self, line: &str) -> Vec<String> {
+        let (before, word) = line.rsplit_once(char::is_whitespace).unwrap_or(("", line));
+        let command = without_prompt(before).rsplit(['|', ';', '&', '(']).next().unwrap_or_default();
+        let words: Vec<&str> = command.split_whitespace().filter(|word| *word != "\\").collect();
+        let candidates: BTreeSet<String> = self.candidates(None, &words, word).into_iter().collect();
+        candidates.into_iter().filter(|candidate| candidate.starts_with(word)).collect()
+    }
+
+    fn candidates(&self, node: Option<i32>, before: &[&str], word: &str) -> Vec<String> {
+        let topics = || self.topics().into_iter().map(|topic| topic.name).collect();
+        let ids = || self.servers.keys().map(ToString::to_string).collect();
+        let groups = || self.group_ids(before.iter().find_map(|word| ToolKind::from_name(word)));
+        match before {
+            [] => {
+                // As in `bin/kafka-topics.sh`.
+                let directory = &word[..word.rfind('/').map_or(0, |slash| slash + 1)];
+                let extension = if directory.is_empty() { "" } else { ".sh" };
+                command_line::command_names().into_iter().map(|name| format!("{directory}{name}{extension}")).collect()
+            }
+            ["docker"] => DOCKER_COMMANDS.map(str::to_owned).to_vec(),
+            ["docker", "exec", rest @ ..] => match rest.iter().position(|word| !word.starts_with('-')) {
+                Some(name) => self.candidates(self.container(rest[name]), &rest[name + 1..], word),
+                None => self.hosts(),
+            },
+            ["docker", ..] => self.hosts(),
+            ["ls" | "cd" | "cat" | "vi" | "vim" | "cp" | "mv" | "rm", ..] | [.., "--files" | "<" | ">" | ">>"] => {
+                self.paths(node, word)
+            }
+            [.., flag] if flag.ends_with("-file") || flag.ends_with("command-config") => self.paths(node, word),
+            [.., "--topic" | "-t"] => topics(),
+            [.., "--entity-name"] if before.contains(&"brokers") => ids(),
+            [.., "--entity-name"] if before.contains(&"groups") => groups(),
+            [.., "--entity-name"] => topics(),
+            [.., "--broker" | "--broker-id"] => ids(),
+            [.., "--group"] => groups(),
+            [.., "--transactional-id"] => {
+                self.experiment().client_values("transactional.id").into_iter().map(str::to_owned).collect()
+            }
+            [.., "--bootstrap-server"] => vec!["localhost:9092".to_owned()],
+            [command, ..] => match ToolKind::from_name(command) {
+                Some(kind) => kind.flags(),
+                None if before.iter().any(|word| word.contains("dump-log") || word.contains("DumpLog")) => {
+                    dump_log::flags()
+                }
+                None => Vec::new(),
+            },
+        }
+    }
+
+    fn paths(&self, node: Option<i32>, word: &str) -> Vec<String> {
+        let directory = &word[..word.rfind('/').map_or(0, |slash| slash + 1)];
+        let mut paths: Vec<String> =
+            self.list_directory(directory).iter().map(|name| format!("{directory}{name}")).collect();
+        if let Ok(container) = self.files_of(node, &[&format!("{word}*")]) {
+            for name in container.list(directory) {
+                let path = format!("{directory}{name}");
+                paths.push(if container.list(&path).is_empty() { path } else { path + "/" });
+            }
+        }
+        paths
+    }
+}

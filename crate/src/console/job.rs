@@ -1,0 +1,170 @@
+//! One command line while it runs: a position in its script, and what its loops and substitutions hold.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use super::outcome::Outcome;
+use super::pipeline::Pipeline;
+use crate::console::terminal::TerminalLineKind;
+use crate::lab::Lab;
+use crate::lab::checks::Check;
+use crate::node::{ConsoleInput, EventId};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::sh::{Field, Operation, Scope, Script, Statement, Word};
+
+const COMMANDS_MAX: usize = 5_000;
+/// Of the arguments, and of what the shell's own commands print.
+const BYTES_MAX: usize = 8 << 20;
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Job {
+    script: Arc<Script>,
+    next: usize,
+    /// The exit code of the last command.
+    pub(super) status: i32,
+    pub(super) statement: Statement,
+    /// The output of the open substitutions, innermost last.
+    pub(super) captures: Vec<String>,
+    outputs: BTreeMap<usize, String>,
+    loops: Vec<VecDeque<String>>,
+    pub(super) pipeline: Pipeline,
+    pub(super) has_process: bool,
+    pub reads_terminal: bool,
+    /// A loop prints each hint and offer once.
+    said: BTreeSet<String>,
+    /// The lines that have been tried as corrections.
+    pub(super) tried: BTreeSet<String>,
+    commands: usize,
+    bytes: usize,
+}
+
+impl Job {
+    pub(super) fn new(script: Script, status: i32) -> Job {
+        Job { script: Arc::new(script), status, ..Job::default() }
+    }
+
+    /// Nothing runs after the current process.
+    pub(super) fn abandon(&mut self) {
+        self.next = self.script.len();
+        self.pipeline.stages.clear();
+    }
+
+    pub(super) fn has_more(&self) -> bool {
+        self.next < self.script.len()
+    }
+
+    pub(super) fn spend(&mut self, commands: usize, bytes: usize) -> Check {
+        (self.commands, self.bytes) = (self.commands + commands, self.bytes + bytes);
+        if self.commands > COMMANDS_MAX || self.bytes > BYTES_MAX {
+            let mebibytes = BYTES_MAX >> 20;
+            return Err(format!("a line is limited to {COMMANDS_MAX} commands and {mebibytes} MiB of text here"));
+        }
+        Ok(())
+    }
+}
+
+/// A job that has been taken out of its terminal for one event.
+pub(super) struct Runner<'a> {
+    pub lab: &'a mut Lab,
+    pub job: Job,
+    pub terminal: usize,
+    pub event: EventId,
+}
+
+impl Runner<'_> {
+    /// Runs on, unless there was an error, and returns the job to its terminal if it has not ended.
+    pub fn proceed(mut self, result: Check) {
+        if let Err(message) = result.and_then(|()| self.run()) {
+            self.fail_trial(&Outcome::refusal(&message));
+            self.say(TerminalLineKind::Hint, message);
+            self.job.abandon();
+            self.job.pipeline = Pipeline::default();
+            self.job.status = 1;
+            if self.job.has_process {
+                self.stop_process();
+            }
+        }
+        let terminal = &mut self.lab.terminals[self.terminal];
+        terminal.status = self.job.status;
+        terminal.job = self.job.has_process.then_some(self.job);
+    }
+
+    /// Its output is no longer read.
+    pub fn stop_process(&mut self) {
+        if !std::mem::replace(&mut self.job.pipeline.is_closed, true) {
+            self.lab.give_input(self.terminal, ConsoleInput::Interrupt, self.event);
+        }
+    }
+
+    pub fn say(&mut self, kind: TerminalLineKind, text: String) {
+        if self.job.said.insert(text.clone()) {
+            let terminal = &mut self.lab.terminals[self.terminal];
+            if kind == TerminalLineKind::Offer { terminal.push(kind, text) } else { terminal.print(kind, &text) }
+        }
+    }
+
+    fn run(&mut self) -> Check {
+        let script = self.job.script.clone();
+        while !self.job.has_process {
+            if let Some(stage) = self.job.pipeline.stages.pop_front() {
+                self.start_stage(stage)?;
+                continue;
+            }
+            let Some(operation) = script.get(self.job.next) else { break };
+            self.job.next += 1;
+            self.execute(operation)?;
+        }
+        Ok(())
+    }
+
+    fn execute(&mut self, operation: &Operation) -> Check {
+        let job = &mut self.job;
+        match operation {
+            Operation::Statement(statement) => job.statement.clone_from(statement),
+            Operation::Pipeline(commands) => self.begin_pipeline(commands)?,
+            Operation::SkipIf { has_failed, .. } if *has_failed != (job.status != 0) => {}
+            Operation::SkipIf { to, .. } | Operation::Jump(to) => job.next = *to,
+            Operation::Capture => job.captures.push(String::new()),
+            Operation::EndCapture(capture) => {
+                drop(job.outputs.insert(*capture, job.captures.pop().unwrap_or_default()))
+            }
+            Operation::BeginLoop(words) => {
+                let values = self.expand(words)?.into_iter().map(|field| field.value).collect();
+                self.job.loops.push(values);
+            }
+            Operation::NextValue { variable, end } => match job.loops.last_mut().and_then(VecDeque::pop_front) {
+                Some(value) => {
+                    job.spend(0, value.len() + 1)?;
+                    self.lab.set_variable(variable, &value)?;
+                }
+                None => (job.next, _) = (*end, job.loops.pop()),
+            },
+        }
+        Ok(())
+    }
+
+    pub fn expand(&mut self, words: &[Word]) -> Check<Vec<Field>> {
+        let mut fields = Vec::new();
+        for word in words {
+            let more = word.fields(self)?;
+            self.job.spend(0, more.iter().map(|field| field.value.len() + 1).sum())?;
+            fields.extend(more);
+        }
+        Ok(fields)
+    }
+}
+
+impl Scope for Runner<'_> {
+    fn variable(&self, name: &str) -> Option<String> {
+        if name == "?" { Some(self.job.status.to_string()) } else { self.lab.variable(name) }
+    }
+
+    fn output(&self, capture: usize) -> &str {
+        self.job.outputs.get(&capture).map_or("", String::as_str)
+    }
+
+    fn note_unset(&mut self, name: &str) {
+        let hint = format!("`{name}` is not set, so it stays as written: set it with `export {name}=VALUE`");
+        self.say(TerminalLineKind::Hint, hint);
+    }
+}

@@ -1,0 +1,261 @@
+//! `ls` and `kafka-dump-log` on a node's disk, under the paths that tutorials use.
+
+use std::ops::ControlFlow;
+
+use super::commands::Call;
+use super::outcome::{Done, Outcome};
+use super::spelling::rejoin_values;
+use crate::console::terminal::LINES_MAX;
+use crate::disk::{Disk, DiskError, MemoryDisk, Slice};
+use crate::lab::Lab;
+use crate::lab::checks::Check;
+use crate::server::Server;
+use crate::sh::{TEXT_BYTES_MAX, file_name};
+use crate::tools::dump_log::{self, Files, Stream};
+
+/// Each of these is the node's first log directory: Kafka's default, its sample configurations, and its Docker image.
+pub(super) const LOG_DIRS: [&str; 5] = [
+    "/tmp/kafka-logs",
+    "/tmp/kraft-combined-logs",
+    "/tmp/kraft-broker-logs",
+    "/tmp/kraft-controller-logs",
+    "/var/lib/kafka/data",
+];
+
+/// The terminal shows no more of a dump, so that its start is still there.
+const DUMP_LINES_MAX: usize = LINES_MAX - 10;
+/// A longer dump fails.
+const DUMP_BYTES_MAX: usize = 4 << 20;
+
+/// A node's files as its container shows them.
+#[derive(Clone, Copy)]
+pub(super) struct Container<'a> {
+    lab: &'a Lab,
+    node: i32,
+    server: &'a Server<MemoryDisk>,
+}
+
+/// Whether another machine's log directory could have this name.
+pub(super) fn is_log_root(name: &str) -> bool {
+    name.contains("kafka-log") || name.starts_with("kraft-") || ["data", "datas", "logs", "kafka-data"].contains(&name)
+}
+
+pub(super) fn is_partition(name: &str) -> bool {
+    let is_number = |number: &str| !number.is_empty() && number.chars().all(|c| c.is_ascii_digit() || c == '*');
+    name.rsplit_once('-').is_some_and(|(_, number)| is_number(number))
+}
+
+impl<'a> Container<'a> {
+    /// The disk's name for a path. Of another machine's path, it keeps the partition's directory and the file.
+    fn resolve(self, path: &str) -> String {
+        let path = self.lab.absolute(path);
+        let mut roots = LOG_DIRS.into_iter().chain([self.server.config().metadata_log_dir.as_str()]);
+        let below =
+            roots.find_map(|root| path.strip_prefix(root).filter(|rest| rest.is_empty() || rest.starts_with('/')));
+        let names: Vec<&str> = path.split('/').collect();
+        let disk = self.server.disk();
+        match (below, names.iter().rposition(|name| is_log_root(name) || is_partition(name))) {
+            (Some(below), _) => below.trim_start_matches('/').to_owned(),
+            // Other log directories keep their absolute paths.
+            _ if disk.exists(&path) || disk.list(&path).is_ok_and(|names| !names.is_empty()) => path,
+            (_, Some(last)) => names[last + usize::from(is_log_root(names[last]))..].join("/"),
+            _ => path,
+        }
+    }
+
+    /// The names in a directory; empty for anything else.
+    pub(super) fn list(self, path: &str) -> Vec<String> {
+        self.server.disk().list(&self.resolve(path)).unwrap_or_default()
+    }
+
+    fn exists(self, path: &str) -> bool {
+        !self.list(path).is_empty() || self.server.disk().exists(&self.resolve(path))
+    }
+
+    /// The paths that a path with `*` stands for, as the shell expands it.
+    fn expand(self, pattern: &str) -> Vec<String> {
+        let Some(star) = pattern.find('*') else {
+            return Vec::from_iter(self.exists(pattern).then(|| pattern.to_owned()));
+        };
+        let (directory, rest) = pattern.split_at(pattern[..star].rfind('/').map_or(0, |slash| slash + 1));
+        let (name, below) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
+        let entries = self.list(if is_partition(name) { LOG_DIRS[0] } else { directory });
+        let found = entries.into_iter().filter(|entry| matches(name, entry));
+        found.flat_map(|entry| self.expand(&format!("{directory}{entry}{below}"))).collect()
+    }
+
+    /// Says which node was read, unless the command named it.
+    fn describe(self, named: Option<i32>, path: &str) -> Option<String> {
+        let own = format!("{}/{}", LOG_DIRS[0], self.resolve(path));
+        named.is_none().then(|| format!("read `{}` on broker {}", own.trim_end_matches('/'), self.node))
+    }
+
+    fn dump(self, args: &[String]) -> Outcome {
+        let mut outcome = Outcome::default();
+        let is_too_long = |outcome: &Outcome| outcome.stdout.len() + outcome.stderr.len() > DUMP_BYTES_MAX;
+        outcome.status = dump_log::run(args, &mut self.copy(), &mut |stream, text| {
+            *if stream == Stream::Stdout { &mut outcome.stdout } else { &mut outcome.stderr } += text;
+            if is_too_long(&outcome) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        });
+        if !is_too_long(&outcome) {
+            return outcome;
+        }
+        let hint = format!("the dump is incomplete: it is limited to {} MiB here", DUMP_BYTES_MAX >> 20);
+        Outcome { status: 1, ..outcome.hint(hint) }
+    }
+
+    fn copy(self) -> DiskCopy<'a> {
+        DiskCopy { container: self, disk: self.server.disk().clone() }
+    }
+}
+
+pub(super) fn matches(pattern: &str, name: &str) -> bool {
+    let mut parts = pattern.split('*');
+    let (first, last) = (parts.next().unwrap_or_default(), parts.next_back().unwrap_or_default());
+    let middle = name.strip_prefix(first).and_then(|rest| rest.strip_suffix(last));
+    middle.and_then(|middle| parts.try_fold(middle, |rest, part| Some(rest.split_once(part)?.1))).is_some()
+}
+
+/// A line of `ls`. A directory has no size.
+pub(super) fn list_entry(name: &str, is_long: bool, size: Option<u64>) -> String {
+    match size {
+        _ if !is_long => format!("{name}\n"),
+        Some(size) => format!("-rw-r--r-- 1 kafka kafka {size:>10} {name}\n"),
+        None => format!("drwxr-xr-x 2 kafka kafka {:>10} {name}\n", 4096),
+    }
+}
+
+/// Opening a file changes a disk's handles, so a command reads a copy.
+struct DiskCopy<'a> {
+    container: Container<'a>,
+    disk: MemoryDisk,
+}
+
+impl DiskCopy<'_> {
+    fn size(&mut self, path: &str) -> Option<u64> {
+        self.disk.open(&self.container.resolve(path), false).and_then(|file| self.disk.len(file)).ok()
+    }
+}
+
+impl Files for DiskCopy<'_> {
+    fn contents(&mut self, path: &str) -> Result<Slice, DiskError> {
+        self.disk.contents(&self.container.resolve(path)).map_err(|error| match error {
+            DiskError::NotFound { .. } => DiskError::NotFound { path: path.to_owned() },
+            error => error,
+        })
+    }
+}
+
+impl Lab {
+    /// The files of the node, or else of the first broker that has one of the paths.
+    pub(super) fn files_of(&self, node: Option<i32>, paths: &[&str]) -> Check<Container<'_>> {
+        let container = |node| {
+            Some(Container { lab: self, node, server: self.world.machine(*self.servers.get(&node)?)?.as_server()? })
+        };
+        let brokers = || self.experiment().brokers().filter_map(|node| container(node.id));
+        let has_path = |container: &Container<'_>| paths.iter().any(|path| !container.expand(path).is_empty());
+        let found = node.and_then(container).or_else(|| brokers().find(has_path)).or_else(|| brokers().next());
+        found.ok_or_else(|| "there is no broker: name a node with `docker exec NAME`".to_owned())
+    }
+
+    fn files_of_call(&self, call: &Call<'_>, paths: &[&str]) -> Check<Container<'_>> {
+        self.files_of(self.node_of_call(call.terminal, call.container), paths)
+    }
+
+    pub(super) fn is_on_node(&self, call: &Call<'_>, path: &str) -> bool {
+        self.files_of_call(call, &[path]).is_ok_and(|container| !container.expand(path).is_empty())
+    }
+
+    pub(super) fn is_log_directory(&self, call: &Call<'_>, path: &str) -> bool {
+        self.files_of_call(call, &[path]).is_ok_and(|container| !container.list(path).is_empty())
+    }
+
+    /// A checkpoint or another small file of a log directory.
+    pub(super) fn read_from_node(&self, node: Option<i32>, path: &str, outcome: &mut Outcome) -> Option<String> {
+        let container = self.files_of(node, &[path]).ok()?;
+        let mut copy = container.copy();
+        let length = copy.size(path)?.min(TEXT_BYTES_MAX as u64 + 1);
+        let file = copy.disk.open(&container.resolve(path), false).ok()?;
+        let bytes = copy.disk.read(file, 0, length).ok()?;
+        outcome.hints.extend(container.describe(node, path));
+        Some(String::from_utf8_lossy(&bytes).into_owned())
+    }
+
+    pub(super) fn ls(&self, call: &Call<'_>) -> Done {
+        let flags = || call.args.iter().filter(|arg| arg.starts_with('-'));
+        if flags().any(|flag| !flag[1..].chars().all(|c| "lah1rt".contains(c))) {
+            return Err("this console has only `ls [-lah] [PATH]...`".to_owned().into());
+        }
+        let is_long = call.name != "ls" || flags().any(|flag| flag.contains('l'));
+        let patterns = Some(call.operands()).filter(|paths| !paths.is_empty()).unwrap_or(vec!["."]);
+        let (container, mut outcome) = (self.files_of_call(call, &patterns)?, Outcome::default());
+        let (mut copy, mut paths) = (is_long.then(|| container.copy()), Vec::new());
+        let mut size = |path: &str| copy.as_mut()?.size(path);
+        for pattern in patterns {
+            if let Some(listing) = self.ls_text_files(pattern, is_long) {
+                outcome.stdout += &listing;
+                continue;
+            }
+            let found = container.expand(&pattern.replace('\\', "/"));
+            if found.is_empty() {
+                let error = Outcome::error(format!("ls: cannot access '{pattern}': No such file or directory"));
+                return Ok(error.offer(format!("ls {}", LOG_DIRS[0])));
+            }
+            outcome.hints.extend(container.describe(self.node_of_call(call.terminal, call.container), pattern));
+            paths.extend(found);
+        }
+        let mut directories = Vec::new();
+        for path in paths.iter().take(LINES_MAX) {
+            let names = container.list(path);
+            if names.is_empty() {
+                outcome.stdout += &list_entry(path, is_long, size(path));
+                continue;
+            }
+            let heading = if paths.len() > 1 { format!("{path}:\n") } else { String::new() };
+            let entries = names.iter().map(|name| list_entry(name, is_long, size(&format!("{path}/{name}"))));
+            directories.push(heading + &entries.collect::<String>());
+        }
+        let files = Some(outcome.stdout).filter(|files| !files.is_empty());
+        Ok(Outcome { stdout: files.into_iter().chain(directories).collect::<Vec<_>>().join("\n"), ..outcome })
+    }
+
+    pub(super) fn dump_log(&self, call: &Call<'_>) -> Done {
+        let (program, mut arguments) = call.split_program();
+        rejoin_values(&mut arguments, &[]);
+        let given = arguments.abbreviated("files", 1).unwrap_or_default().to_owned();
+        let slashed = given.replace('\\', "/");
+        let paths: Vec<&str> = slashed.split(',').filter(|path| !path.is_empty()).collect();
+        let container = self.files_of_call(call, &paths)?;
+        let expanded = |path: &&str| Some(container.expand(path)).filter(|found| !found.is_empty());
+        let found: Vec<String> =
+            paths.iter().flat_map(|path| expanded(path).unwrap_or(vec![(*path).to_owned()])).collect();
+        let args =
+            arguments.0.iter().map(|field| if field.value == given { found.join(",") } else { field.value.clone() });
+        let mut outcome = container.dump(&args.collect::<Vec<_>>());
+        if call.prints_to_terminal
+            && let Some((end, _)) = outcome.stdout.match_indices('\n').nth(DUMP_LINES_MAX - 1)
+            && end + 1 < outcome.stdout.len()
+        {
+            outcome.stdout.truncate(end + 1);
+            outcome.hints.push(format!("only the first {DUMP_LINES_MAX} lines are shown: use `| tail` or `| grep`"));
+        }
+        let named = self.node_of_call(call.terminal, call.container);
+        match paths.iter().find(|path| expanded(path).is_none()) {
+            None => outcome.hints.extend(paths.iter().filter_map(|path| container.describe(named, path))),
+            Some(missing) => {
+                outcome.hints.push(format!("no broker has `{}`", container.resolve(missing)));
+                let extension = file_name(missing).rsplit_once('.').map_or("log", |(_, extension)| extension);
+                let partition =
+                    missing.rsplit('/').nth(1).filter(|name| is_partition(name) && self.is_on_node(call, name));
+                let partition = partition.map_or_else(|| format!("{}-0", self.example_topic()), str::to_owned);
+                arguments.replace("files", &["--files", &format!("{}/{partition}/*.{extension}", LOG_DIRS[0])]);
+                outcome = match self.is_on_node(call, &partition) {
+                    true => outcome.correct(arguments.after(&program)),
+                    false => outcome
+                        .offer("echo hello | kafka-console-producer.sh --bootstrap-server localhost:9092 --topic test"),
+                };
+            }
+        }
+        Ok(outcome)
+    }
+}

@@ -1,0 +1,245 @@
+//! Runs a pipeline. A terminal has one process, so commands run one after another, each with the filters behind it.
+
+use std::collections::VecDeque;
+
+use super::job::Runner;
+use super::outcome::{Offer, Outcome};
+use super::stage::{Copied, Sink, Stage};
+use super::{ConsoleEventKind, pasted_characters};
+use crate::console::terminal::TerminalLineKind;
+use crate::experiment::Member;
+use crate::lab::checks::Check;
+use crate::node::ConsoleOutput;
+use crate::sh::{Command, FILTERS, check_length};
+use crate::tools::command_line::Launch;
+use crate::tools::{HINT_PREFIX, INTERRUPTED, Tool, ToolKind};
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Pipeline {
+    /// Those that have not begun.
+    pub stages: VecDeque<Stage>,
+    pub current: Stage,
+    /// They read the current stage's output.
+    filters: Vec<Copied>,
+    /// Of the last filter.
+    stdout: Sink,
+    /// The input of the next stage.
+    piped: Option<String>,
+    /// Whether the process has been told that nothing reads its output.
+    pub is_closed: bool,
+}
+
+fn reads_pipe(name: &str) -> bool {
+    name == "tee" || FILTERS.iter().any(|(filter, ..)| *filter == name) || ToolKind::from_name(name).is_some()
+}
+
+impl Runner<'_> {
+    pub fn begin_pipeline(&mut self, commands: &[Command]) -> Check {
+        self.job.spend(commands.len(), 0)?;
+        let mut stages = VecDeque::new();
+        for (index, command) in commands.iter().enumerate() {
+            match self.stage(command, if index + 1 == commands.len() { Sink::Stdout } else { Sink::Pipe })? {
+                Ok(stage) => stages.push_back(stage),
+                Err(outcome) => return self.refuse(*outcome),
+            }
+        }
+        if let Some(absent) = stages.iter().skip(1).position(|stage| !reads_pipe(&Launch::of(&stage.words).name)) {
+            return self.refuse(self.absent_filter(&stages, absent + 1));
+        }
+        self.job.pipeline = Pipeline { stages, ..Pipeline::default() };
+        Ok(())
+    }
+
+    /// The pipeline does not run.
+    fn refuse(&mut self, outcome: Outcome) -> Check {
+        let current = Stage { stderr: Sink::Stderr, ..Stage::default() };
+        self.job.pipeline = Pipeline { current, ..Pipeline::default() };
+        self.end_stage(outcome)
+    }
+
+    /// Offers the statement without the rest of its pipeline, unless a tool is part of that.
+    fn absent_filter(&self, stages: &VecDeque<Stage>, index: usize) -> Outcome {
+        let name = Launch::of(&stages[index].words).name;
+        let outcome = Outcome::refusal(format!(
+            "this console has no filter `{name}`: it has `grep`, `head`, `tail`, `wc`, `sort`, `uniq` and `tee`"
+        ));
+        let has_tool = stages.range(index..).any(|stage| ToolKind::from_name(&Launch::of(&stage.words).name).is_some());
+        let dropped = stages[index].range.as_ref().zip(stages.back().and_then(|last| last.range.as_ref()));
+        match dropped.and_then(|(first, last)| self.job.statement.around(first.start..last.end)) {
+            Some((kept, rest)) if !has_tool => {
+                outcome.instead(kept.trim_end_matches([' ', '\\', '\n', '|']).to_owned() + rest)
+            }
+            _ => outcome,
+        }
+    }
+
+    pub fn start_stage(&mut self, mut stage: Stage) -> Check {
+        stage.input = stage.input.or(self.job.pipeline.piped.take());
+        let launch = Launch::of(&stage.words);
+        let call = self.call(&stage, &launch);
+        let refusal = super::absent::followed_file(&call);
+        let (own, files) = if refusal.is_none() { self.filter(&stage)?.unzip() } else { (None, None) };
+        let is_filter = own.is_some();
+        let (mut stdout, mut filters) = (stage.stdout.clone(), Vec::from_iter(own));
+        while stdout == Sink::Pipe
+            && let Some(next) = self.job.pipeline.stages.front().filter(|next| next.input.is_none()).cloned()
+            && let Some((filter, files)) = self.filter(&next)?
+            && files.is_empty()
+        {
+            self.job.pipeline.stages.pop_front();
+            filters.push(filter);
+            stdout = next.stdout;
+        }
+        let done = match (refusal, files, ToolKind::from_name(&launch.name)) {
+            (Some(refusal), ..) => Ok(refusal),
+            (_, Some(files), _) => match (&stage.input, &stage.stdout) {
+                _ if !files.is_empty() => self.lab.read_files(self.terminal, launch.container, &launch.name, &files),
+                (Some(input), _) => Ok(Outcome::text(input.clone())),
+                (None, Sink::File(path)) => self.lab.edit_file(self.terminal, path),
+                (None, _) => Ok(Outcome::refusal(format!("`{}` needs a file or a pipe here", launch.name))),
+            },
+            (_, _, Some(kind)) if self.lab.runs_as_tool(&call, kind) => {
+                let started = self.lab.start_tool(&call, kind, &stage.source);
+                self.job.has_process = started.is_ok();
+                self.job.reads_terminal = started.is_ok() && stage.input.is_none() && kind.reads_input(launch.args);
+                started.map(|outcome| self.on_foreground(outcome, &stage, &stdout))
+            }
+            // Assignments keep the exit code of their command substitution.
+            _ if launch.name.is_empty() && stage.source.contains("$(") => {
+                Ok(Outcome { status: self.job.status, ..Outcome::default() })
+            }
+            _ => self.lab.run_command(&call),
+        };
+        let outcome = done.unwrap_or_else(|outcome| *outcome);
+        if outcome.status != 0 && outcome.stdout.is_empty() {
+            // No tool starts for nothing, and a filter does not hide the exit code of a refusal.
+            self.job.pipeline.stages.clear();
+            filters.drain(..if outcome.stderr.is_empty() { filters.len() } else { usize::from(is_filter) });
+        }
+        if !filters.is_empty() {
+            stage.stdout = Sink::Pipe;
+        }
+        let pipeline = &mut self.job.pipeline;
+        pipeline.piped = Some(String::new());
+        (pipeline.current, pipeline.filters, pipeline.stdout, pipeline.is_closed) = (stage, filters, stdout, false);
+        if !self.job.has_process {
+            return self.end_stage(outcome);
+        }
+        self.hinted(outcome);
+        Ok(())
+    }
+
+    /// Says where a tool does not run as it would in a shell with several processes.
+    fn on_foreground(&self, outcome: Outcome, stage: &Stage, stdout: &Sink) -> Outcome {
+        if *stdout == Sink::Pipe {
+            outcome.hint("the next tool of this pipe starts when this one has ended")
+        } else if stage.is_background && stage.input.is_none() {
+            outcome.hint("`&` has no effect here: open another terminal for the next command")
+        } else {
+            outcome
+        }
+    }
+
+    /// Takes what the terminal's process has printed.
+    pub fn take_output(&mut self, output: &ConsoleOutput) -> Check {
+        let current = &self.job.pipeline.current;
+        let (sink, text) = match output {
+            ConsoleOutput::Stdout(text) => (current.stdout.clone(), String::from_utf8_lossy(text)),
+            ConsoleOutput::Stderr(text) => (current.stderr.clone(), String::from_utf8_lossy(text)),
+            ConsoleOutput::Exit(status) => return self.end_process(*status),
+        };
+        match text.strip_prefix(HINT_PREFIX) {
+            Some(hint) if matches!(output, ConsoleOutput::Stderr(_)) => self.say(TerminalLineKind::Hint, hint.into()),
+            _ => self.write(&sink, &text)?,
+        }
+        if self.job.pipeline.filters.iter().any(|(filter, _)| filter.has_ended()) {
+            self.stop_process();
+        }
+        Ok(())
+    }
+
+    fn end_process(&mut self, status: i32) -> Check {
+        (self.job.has_process, self.job.reads_terminal) = (false, false);
+        let stage = self.job.pipeline.current.clone();
+        let launch = Launch::of(&stage.words);
+        let mut outcome = Outcome::default();
+        if let Some(kind) = ToolKind::from_name(&launch.name) {
+            self.lab.record(self.terminal, ConsoleEventKind::Exited(status));
+            let member = self.lab.terminals[self.terminal].process.and_then(|process| self.lab.world.machine(process));
+            let has_failed = status == 1 || member.and_then(Member::as_tool).is_some_and(Tool::has_failed);
+            if status != INTERRUPTED {
+                outcome = self.lab.correct(&self.call(&stage, &launch), kind, has_failed);
+            }
+            if has_failed {
+                self.fail_trial(&outcome);
+            }
+        }
+        self.end_stage(Outcome { status, ..outcome })
+    }
+
+    fn end_stage(&mut self, mut outcome: Outcome) -> Check {
+        let Stage { stdout, stderr, source, .. } = self.job.pipeline.current.clone();
+        self.job.spend(0, outcome.stdout.len())?;
+        self.write(&stdout, &outcome.stdout)?;
+        self.write(&stderr, &outcome.stderr)?;
+        self.job.status = outcome.status;
+        if ![0, INTERRUPTED].contains(&outcome.status) {
+            self.fail_trial(&outcome);
+        }
+        while !self.job.pipeline.filters.is_empty() {
+            let (filter, copies) = self.job.pipeline.filters.remove(0);
+            let (text, status) = filter.finish();
+            copies.iter().try_for_each(|path| self.lab.append_to_file(path, &text))?;
+            self.write(&Sink::Pipe, &text)?;
+            self.job.status = status;
+        }
+        if outcome.status != 0 && !outcome.hints.is_empty() {
+            outcome.hints.extend(pasted_characters(&source));
+        }
+        if let Some(pause) = self.hinted(outcome).pause {
+            self.job.pipeline.current = Stage::default();
+            self.job.has_process = true;
+            self.lab.start_process(self.terminal, Member::pause(pause), self.event);
+        }
+        Ok(())
+    }
+
+    /// Prints its hints and offers.
+    pub fn hinted(&mut self, mut outcome: Outcome) -> Outcome {
+        outcome.hints.drain(..).for_each(|hint| self.say(TerminalLineKind::Hint, hint));
+        for offer in outcome.offers.drain(..) {
+            match offer {
+                Offer::Command(line) => self.say(TerminalLineKind::Offer, line),
+                correction => self.offer_if_it_works(&correction),
+            }
+        }
+        outcome
+    }
+
+    fn write(&mut self, sink: &Sink, text: &str) -> Check {
+        if *sink != Sink::Pipe {
+            return self.deliver(sink, text);
+        }
+        let mut text = text.to_owned();
+        for (filter, copies) in &mut self.job.pipeline.filters {
+            text = filter.write(&text)?;
+            copies.iter().try_for_each(|path| self.lab.append_to_file(path, &text))?;
+        }
+        self.deliver(&self.job.pipeline.stdout.clone(), &text)
+    }
+
+    fn deliver(&mut self, sink: &Sink, text: &str) -> Check {
+        let terminal = &mut self.lab.terminals[self.terminal];
+        match (sink, self.job.captures.last_mut(), &mut self.job.pipeline.piped) {
+            (Sink::Stdout, Some(held), _) | (Sink::Pipe, _, Some(held)) => {
+                check_length(held.len() + text.len())?;
+                *held += text;
+            }
+            (Sink::Stdout, ..) => terminal.write(TerminalLineKind::Stdout, text),
+            (Sink::Stderr, ..) => terminal.write(TerminalLineKind::Stderr, text),
+            (Sink::File(path), ..) => self.lab.append_to_file(path, text)?,
+            (Sink::Null | Sink::Pipe, ..) => {}
+        }
+        Ok(())
+    }
+}

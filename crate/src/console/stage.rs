@@ -1,0 +1,132 @@
+//! Prepares one command of a pipeline: expands its words, and opens its files.
+
+use std::ops::Range;
+
+use super::commands::Call;
+use super::job::Runner;
+use super::outcome::Outcome;
+use crate::lab::checks::Check;
+use crate::sh::{Command, Field, Filter, Redirection, Stream};
+use crate::tools::command_line::Launch;
+
+/// A filter, and the files to which `tee` copies its output.
+pub(super) type Copied = (Filter, Vec<String>);
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(super) enum Sink {
+    /// The terminal, or the innermost command substitution.
+    Stdout,
+    Stderr,
+    Pipe,
+    File(String),
+    #[default]
+    Null,
+}
+
+/// A command with its words expanded.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Stage {
+    pub source: String,
+    pub range: Option<Range<usize>>,
+    pub fields: Vec<Field>,
+    pub words: Vec<String>,
+    pub input: Option<String>,
+    pub stdout: Sink,
+    pub stderr: Sink,
+    pub is_background: bool,
+}
+
+impl Runner<'_> {
+    /// Also carries out the assignments of a line that has only those, and empties the files that it writes.
+    pub fn stage(&mut self, command: &Command, stdout: Sink) -> Check<Result<Stage, Box<Outcome>>> {
+        // The program is found by its name, whatever its directory.
+        let (program, args) = command.words.split_at(command.words.len().min(1));
+        let mut fields = match program.iter().find_map(|word| word.path_of_program()) {
+            Some(path) => vec![path],
+            None => self.expand(program)?,
+        };
+        fields.extend(self.expand(args)?);
+        for (name, word) in command.assignments.iter().filter(|_| command.words.is_empty()) {
+            let value = word.value(self)?;
+            self.job.spend(0, value.len())?;
+            self.lab.set_variable(name, &value)?;
+        }
+        let words = fields.iter().map(|field| field.value.clone()).collect();
+        let Command { source, range, is_background, .. } = command.clone();
+        let mut stage =
+            Stage { source, range, fields, words, input: None, stdout, stderr: Sink::Stderr, is_background };
+        for redirection in &command.redirections {
+            match redirection {
+                Redirection::Input(path) => {
+                    let path = path.value(self)?;
+                    match self.lab.read_files(self.terminal, None, "bash", &[path]) {
+                        Ok(read) => stage.input = Some(self.hinted(read).stdout),
+                        Err(outcome) => return Ok(Err(outcome)),
+                    }
+                }
+                Redirection::Text(word) => {
+                    let text = word.value(self)?;
+                    stage.input = Some(if text.is_empty() || text.ends_with('\n') { text } else { text + "\n" });
+                }
+                Redirection::Output { stream, path, appends } => {
+                    let sink = match path.value(self)?.as_str() {
+                        "/dev/null" | "nul" | "NUL" => Sink::Null,
+                        "/dev/stdout" => stage.stdout.clone(),
+                        "/dev/stderr" => stage.stderr.clone(),
+                        path => Sink::File(self.open_file(path, *appends)?),
+                    };
+                    if *stream != Stream::Stderr {
+                        stage.stdout = sink.clone();
+                    }
+                    if *stream != Stream::Stdout {
+                        stage.stderr = sink;
+                    }
+                }
+            }
+        }
+        self.job.spend(0, stage.input.as_ref().map_or(0, String::len))?;
+        Ok(Ok(stage))
+    }
+
+    fn open_file(&mut self, path: &str, appends: bool) -> Check<String> {
+        let (path, outcome) = self.lab.open_file(path, appends)?;
+        self.hinted(outcome);
+        Ok(path)
+    }
+
+    /// The stage as a filter, and the files that it reads in place of its input.
+    pub fn filter(&mut self, stage: &Stage) -> Check<Option<(Copied, Vec<String>)>> {
+        let Launch { name, args, .. } = Launch::of(&stage.words);
+        if name != "tee" {
+            return Ok(Filter::new(&name, args).transpose()?.map(|(filter, files)| ((filter, Vec::new()), files)));
+        }
+        let appends = args.iter().any(|arg| arg == "-a" || arg == "--append");
+        let paths = args.iter().filter(|arg| !arg.starts_with('-')).map(|path| self.open_file(path, appends));
+        Ok(Some(((Filter::default(), paths.collect::<Check<_>>()?), Vec::new())))
+    }
+
+    pub fn call<'s>(&self, stage: &'s Stage, launch: &'s Launch<'s>) -> Call<'s> {
+        Call {
+            terminal: self.terminal,
+            event: self.event,
+            container: launch.container,
+            name: &launch.name,
+            program: &stage.fields[launch.first..],
+            args: launch.args,
+            input: stage.input.as_deref(),
+            prints_to_terminal: stage.stdout == Sink::Stdout && self.job.captures.is_empty(),
+            is_last: !self.job.has_more(),
+        }
+    }
+
+    /// The statement with another program in the current stage.
+    pub fn statement_with(&self, program: &str) -> String {
+        let Stage { source, range, fields, words, .. } = &self.job.pipeline.current;
+        let mut own = fields[Launch::of(words).first..].iter().rev();
+        let start = own.try_fold(source.len(), |end, field| source[..end].rfind(&field.source));
+        match range.clone().and_then(|range| self.job.statement.around(range)) {
+            Some((before, after)) => format!("{before}{}{program}{after}", &source[..start.unwrap_or(0)]),
+            None => program.to_owned(),
+        }
+    }
+}

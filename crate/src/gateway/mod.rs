@@ -1,0 +1,37 @@
+//! What a host program gives a simulated cluster, and the journal from which a page replays it.
+
+mod journal;
+mod process;
+pub(crate) mod real_client;
+
+use serde::{Deserialize, Serialize};
+
+pub(crate) use self::journal::Cursor;
+pub(crate) use self::journal::{Entry, EntryKind, Journal, SharedJournal};
+pub(crate) use self::process::{GATEWAY_LISTENER, Gateway, GatewayInput, UNREAD_BYTES_MAX, gateway_address};
+pub use self::process::{SocketEvent, SocketId};
+use crate::experiment::Client;
+use crate::node::{Address, CallId, Command};
+use crate::ordered::BTreeMap;
+use crate::sim::ProcessId;
+
+/// Every way in which a host changes its cluster.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) enum HostInput {
+    /// Makes the wall clock jump, as if the cluster had been created at this time.
+    StartTime(i64),
+    Wake(CallId),
+    /// Starts one of our own clients, in the next new process or in that of a removed client.
+    AddClient(ProcessId, Client),
+    RemoveClient(ProcessId),
+    Call(ProcessId, CallId, Command),
+    /// A [`crate::experiment::Control`] as JSON, because postcard cannot read a tagged enum.
+    Control(String),
+    /// The addresses that real clients are given for the brokers, by id.
+    Advertise(BTreeMap<i32, Address>),
+    /// Starts a gateway in the next new process. With a `client.id`, it observes the frames.
+    AddGateway(Option<String>),
+    Socket(ProcessId, SocketId, GatewayInput),
+    /// Resets the connection of a socket, before the next event.
+    Reset(ProcessId, SocketId),
+}

@@ -1,0 +1,217 @@
+//! A process whose connections to the brokers mirror the host's sockets. In the picture, it stands for a real client.
+
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+
+use crate::disk::Slice;
+use crate::gateway::real_client::FrameObserver;
+use crate::intercept::Action;
+use crate::network::socket_limits::SMALL_BYTES_MAX;
+use crate::node::{
+    Address, At, CallId, CloseReason, ConnId, ConnectToken, Effect, EffectKind, Input, Instant, ListenerId, Node,
+    OpenedBy, Outbox, Reply, SliceToken,
+};
+use crate::ordered::BTreeMap;
+use crate::sim::WriteId;
+use crate::wire::RequestFrame;
+use crate::wire::frame::without_prefix;
+
+/// A broker's second listener, which only gateways connect to.
+pub(crate) const GATEWAY_LISTENER: ListenerId = ListenerId(1);
+
+/// Once it has given the host more than this, a gateway reads no further response until [`GatewayInput::Resume`].
+pub(crate) const UNREAD_BYTES_MAX: u64 = SMALL_BYTES_MAX as u64;
+
+pub(crate) fn gateway_address(broker: i32) -> Address {
+    Address { host: format!("broker-{broker}"), port: 9094 }
+}
+
+/// Chosen by the host, and never used twice.
+pub type SocketId = u64;
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) enum GatewayInput {
+    Open {
+        broker: i32,
+    },
+    /// One frame with its size prefix, and the fault that it has matched.
+    Request(Bytes, Option<Action>),
+    /// The host has written the responses to its socket.
+    Resume,
+    Close,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum SocketEvent {
+    Data(Bytes),
+    /// The cluster has taken this many of the socket's bytes in all.
+    Forwarded(u64),
+    Closed(CloseReason),
+}
+
+#[derive(Clone)]
+enum Socket {
+    /// Holds the inputs that arrive during the handshake.
+    Connecting(Vec<GatewayInput>),
+    Open {
+        conn: ConnId,
+        unread_bytes: u64,
+    },
+}
+
+/// A request that was just sent, and its fault.
+#[derive(Clone)]
+pub(crate) struct FaultedRequest {
+    pub conn: ConnId,
+    pub write: WriteId,
+    pub correlation_id: i32,
+    pub action: Action,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Gateway {
+    sockets: BTreeMap<SocketId, Socket>,
+    socket_of: BTreeMap<ConnId, SocketId>,
+    /// Each command or slice handles one, so that every request has an event of its own.
+    inputs: VecDeque<(SocketId, GatewayInput)>,
+    /// `None` in a replay, which has no sockets.
+    events: Option<Vec<(SocketId, SocketEvent)>>,
+    /// A reply tells the lab to inject them.
+    faults: Vec<FaultedRequest>,
+    pub(crate) observer: Option<FrameObserver>,
+}
+
+impl Gateway {
+    pub(crate) fn new(client_id: Option<String>, has_sockets: bool) -> Gateway {
+        let observer = client_id.map(FrameObserver::new);
+        Gateway { observer, events: has_sockets.then(Vec::new), ..Gateway::default() }
+    }
+
+    pub(crate) fn push(&mut self, socket: SocketId, input: GatewayInput) {
+        self.inputs.push_back((socket, input));
+    }
+
+    pub(crate) fn take_events(&mut self) -> Vec<(SocketId, SocketEvent)> {
+        self.events.as_mut().map(std::mem::take).unwrap_or_default()
+    }
+
+    pub(crate) fn take_faults(&mut self) -> Vec<FaultedRequest> {
+        std::mem::take(&mut self.faults)
+    }
+
+    /// A socket's connection, and the bytes given to the host since it last resumed.
+    pub(crate) fn connection(&self, socket: SocketId) -> Option<(ConnId, u64)> {
+        let &Socket::Open { conn, unread_bytes } = self.sockets.get(&socket)? else { return None };
+        Some((conn, unread_bytes))
+    }
+
+    fn forward(&mut self, socket: SocketId, input: GatewayInput, out: &mut Outbox<'_>) {
+        match (self.sockets.get_mut(&socket), input) {
+            (None, GatewayInput::Open { broker }) => {
+                self.sockets.insert(socket, Socket::Connecting(Vec::new()));
+                out.emit(EffectKind::Connect { token: ConnectToken(socket), address: gateway_address(broker) });
+            }
+            (None, _) | (Some(_), GatewayInput::Open { .. }) => {}
+            (Some(Socket::Connecting(held)), input) => held.push(input),
+            (Some(&mut Socket::Open { conn, .. }), GatewayInput::Request(frame, action)) => {
+                self.send(conn, frame, action, out)
+            }
+            (Some(Socket::Open { conn, unread_bytes }), GatewayInput::Resume) => {
+                *unread_bytes = 0;
+                out.emit(EffectKind::ResumeReads(*conn));
+            }
+            (Some(&mut Socket::Open { conn, .. }), GatewayInput::Close) => {
+                self.remove(conn, true, out);
+                out.emit(EffectKind::Close(conn));
+            }
+        }
+    }
+
+    fn send(&mut self, conn: ConnId, frame: Bytes, action: Option<Action>, out: &mut Outbox<'_>) {
+        let after_send = self.observer.as_mut().and_then(|observer| observer.on_request(conn, &frame, out));
+        let write = WriteId { ordinal: out.at().event.ordinal, effect: out.next_index() };
+        out.emit(EffectKind::Send { conn, chunks: vec![Slice::Bytes(frame.clone())] });
+        after_send.into_iter().flatten().for_each(|note| out.note(note));
+        if let Some(action) = action
+            && let Ok(request) = RequestFrame::new(without_prefix(&frame))
+        {
+            self.faults.push(FaultedRequest { conn, write, correlation_id: request.correlation_id(), action });
+            out.emit(EffectKind::Reply(CallId::NONE, Reply::Returned));
+        }
+    }
+
+    fn receive(&mut self, conn: ConnId, frame: Bytes, out: &mut Outbox<'_>) {
+        if let Some(observer) = &mut self.observer {
+            observer.on_response(conn, &frame, out);
+        }
+        let socket = self.socket_of.get(&conn).copied();
+        if let Some(Socket::Open { unread_bytes, .. }) = socket.and_then(|socket| self.sockets.get_mut(&socket)) {
+            *unread_bytes += frame.len() as u64;
+            if *unread_bytes > UNREAD_BYTES_MAX {
+                out.emit(EffectKind::PauseReads(conn));
+            }
+        }
+        self.report(socket, SocketEvent::Data(frame));
+    }
+
+    fn report(&mut self, socket: Option<SocketId>, event: SocketEvent) {
+        if let Some((events, socket)) = self.events.as_mut().zip(socket) {
+            events.push((socket, event));
+        }
+    }
+
+    fn remove(&mut self, conn: ConnId, is_closed_by_client: bool, out: &mut Outbox<'_>) -> Option<SocketId> {
+        if let Some(observer) = &mut self.observer {
+            observer.on_close(conn, is_closed_by_client, out);
+        }
+        self.socket_of.remove(&conn).inspect(|socket| _ = self.sockets.remove(socket))
+    }
+}
+
+impl Node for Gateway {
+    fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
+        let out = &mut Outbox::new(at, out);
+        match input {
+            Input::Command(..) | Input::Slice(_) => {
+                if let Some((socket, input)) = self.inputs.pop_front() {
+                    self.forward(socket, input, out);
+                }
+            }
+            Input::Opened { conn, by: OpenedBy::Connect(ConnectToken(socket)), peer } => {
+                self.socket_of.insert(conn, socket);
+                if let Some(observer) = &mut self.observer {
+                    observer.on_open(conn, peer.host);
+                }
+                if let Some(Socket::Connecting(held)) =
+                    self.sockets.insert(socket, Socket::Open { conn, unread_bytes: 0 })
+                {
+                    for input in held.into_iter().rev() {
+                        self.inputs.push_front((socket, input));
+                        out.emit(EffectKind::Slice(SliceToken(socket)));
+                    }
+                }
+            }
+            Input::ConnectFailed { token: ConnectToken(socket), why } => {
+                self.sockets.remove(&socket);
+                self.report(Some(socket), SocketEvent::Closed(why));
+            }
+            Input::Bytes { conn, bytes } => self.receive(conn, bytes, out),
+            Input::Written { conn, up_to } => {
+                self.report(self.socket_of.get(&conn).copied(), SocketEvent::Forwarded(up_to));
+            }
+            Input::Closed { conn, why } => {
+                let socket = self.remove(conn, false, out);
+                self.report(socket, SocketEvent::Closed(why));
+            }
+            Input::Tick => self.observer.iter_mut().for_each(|observer| observer.sends.expire(out)),
+            _ => {}
+        }
+    }
+
+    fn next_timeout(&self) -> Option<Instant> {
+        self.observer.as_ref()?.sends.next_expiry()
+    }
+}

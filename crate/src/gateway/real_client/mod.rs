@@ -1,0 +1,212 @@
+//! Derives what the real clients with one `client.id` do from their frames.
+//!
+//! In: each request and response, and each connection's start and end. Out: a [`RealClient`] for each producer and
+//! consumer, [`Observation`]s, and for Produce the notes of our own producer, so that the views need no second path.
+
+mod fetches;
+mod groups;
+mod identity;
+mod retries;
+mod sends;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use self::fetches::FetchState;
+use self::identity::Clients;
+pub(crate) use self::identity::{RealClient, shown_client_id};
+use self::sends::Sends;
+use crate::codecs::Refused;
+use crate::metadata::MetadataImage;
+use crate::node::{ConnId, Note, Observation, Outbox, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::record::{Batch, Batches, Record, RecordError};
+use crate::wire::frame::without_prefix;
+use crate::wire::messages::fetch::FetchRequest;
+use crate::wire::{ApiKey, ErrorCode, Message, Records, RequestFrame, Uuid, decode_response, tree};
+
+/// More than a view shows of a key or value.
+const KEPT_BYTES_MAX: usize = 168;
+const DECOMPRESSED_BYTES_MAX: usize = 64 << 20;
+
+/// Beyond one of these, the observations are incomplete.
+#[derive(Clone, Copy)]
+pub(crate) enum ObserverLimit {
+    Clients,
+    Records,
+    BatchSize,
+}
+
+#[derive(Clone)]
+pub(crate) struct FrameObserver {
+    clients: Clients,
+    connections: BTreeMap<ConnId, Connection>,
+    pub(crate) topics: TopicNames,
+    pub(crate) sends: Sends,
+}
+
+#[derive(Clone, Default)]
+struct Connection {
+    /// Its host name.
+    broker: String,
+    /// Oldest first.
+    requests: VecDeque<PendingRequest>,
+    fetch: Option<FetchState>,
+}
+
+#[derive(Clone)]
+struct PendingRequest {
+    request: RequestFrame,
+    client: Option<usize>,
+    /// The body of a Fetch, which is needed again for its response.
+    fetch: Option<Arc<FetchRequest>>,
+}
+
+/// Newer versions of the requests have only a topic's id.
+#[derive(Clone, Default)]
+pub(crate) struct TopicNames {
+    by_id: BTreeMap<Uuid, String>,
+    metadata_end: i64,
+}
+
+impl TopicNames {
+    /// The names that the image has gained since the last merge. `None` unless the image is newer.
+    pub fn missing(&self, image: &MetadataImage) -> Option<TopicNames> {
+        let names = image.topics_since(self.metadata_end).map(|topic| (topic.id, topic.name.clone()));
+        (image.end_offset > self.metadata_end)
+            .then(|| TopicNames { by_id: names.collect(), metadata_end: image.end_offset })
+    }
+
+    pub fn merge(&mut self, newer: TopicNames) {
+        self.by_id.extend(newer.by_id);
+        self.metadata_end = newer.metadata_end;
+    }
+
+    fn partition(&self, name: &str, id: Uuid, partition: i32) -> TopicPartition {
+        let known = self.by_id.get(&id).filter(|_| name.is_empty());
+        TopicPartition { topic: known.map_or(name, String::as_str).to_owned(), partition }
+    }
+}
+
+/// A request with its response, which has no size prefix.
+struct Exchange {
+    conn: ConnId,
+    request: RequestFrame,
+    response: Bytes,
+}
+
+impl Exchange {
+    fn response<M: Message>(&self) -> Option<M> {
+        Some(decode_response(&self.response, self.request.version()).ok()?.1)
+    }
+}
+
+impl FrameObserver {
+    pub(crate) fn new(client_id: String) -> FrameObserver {
+        FrameObserver {
+            clients: Clients { client_id, all: Vec::new(), has_merged: false },
+            connections: BTreeMap::new(),
+            topics: TopicNames::default(),
+            sends: Sends::default(),
+        }
+    }
+
+    pub fn client_id(&self) -> &str {
+        &self.clients.client_id
+    }
+
+    /// Empty until one produces, fetches, or joins a group.
+    pub fn clients(&self) -> &[RealClient] {
+        &self.clients.all
+    }
+
+    pub fn exceeded_limit(&self) -> Option<ObserverLimit> {
+        self.clients.has_merged.then_some(ObserverLimit::Clients).or(self.sends.exceeded_limit())
+    }
+
+    pub fn is_connected(&self) -> bool {
+        !self.connections.is_empty()
+    }
+
+    pub(crate) fn on_open(&mut self, conn: ConnId, broker: String) {
+        self.connections.insert(conn, Connection { broker, ..Connection::default() });
+    }
+
+    pub(crate) fn on_close(&mut self, conn: ConnId, is_closed_by_client: bool, out: &mut Outbox<'_>) {
+        self.connections.remove(&conn);
+        self.clients.disconnect(conn, is_closed_by_client);
+        self.sends.disconnect(conn, out);
+    }
+
+    /// The frame must be sent as the next effect. Returns the notes that follow it.
+    pub(crate) fn on_request(&mut self, conn: ConnId, frame: &Bytes, out: &mut Outbox<'_>) -> Option<Vec<Note>> {
+        let request = RequestFrame::new(without_prefix(frame)).ok()?;
+        let fetch = if request.api_key() == ApiKey::FETCH { request.read().map(Arc::new) } else { None };
+        let client = match request.api_key() {
+            ApiKey::PRODUCE => {
+                let (client, completions) = self.on_produce(conn, &request, out)?;
+                if !completions.is_empty() {
+                    return Some(completions);
+                }
+                Some(client)
+            }
+            ApiKey::FETCH => fetch.as_deref().and_then(|fetch| self.on_fetch(conn, fetch)),
+            _ => self.clients.sender_of(conn, &request),
+        };
+        if let Some(client) =
+            client.filter(|_| [ApiKey::END_TXN, ApiKey::INIT_PRODUCER_ID].contains(&request.api_key()))
+        {
+            self.sends.end_transaction(client, out);
+        }
+        self.connections.get_mut(&conn)?.requests.push_back(PendingRequest { request, client, fetch });
+        None
+    }
+
+    pub(crate) fn on_response(&mut self, conn: ConnId, frame: &Bytes, out: &mut Outbox<'_>) -> Option<()> {
+        let (response, requests) = (without_prefix(frame), &mut self.connections.get_mut(&conn)?.requests);
+        let correlation_id = i32::from_be_bytes(*response.first_chunk()?);
+        let PendingRequest { request, client, fetch } =
+            requests.pop_front_if(|pending| pending.request.correlation_id() == correlation_id)?;
+        let (api, exchange) = (request.api_key(), Exchange { conn, request, response });
+        if api == ApiKey::INIT_PRODUCER_ID {
+            self.sends.on_producer_id(&exchange, out);
+        }
+        let client = client?;
+        let (fields, _) = tree::response(&exchange.response, api, exchange.request.version());
+        // Every new member of a classic group gets this one.
+        let error = fields.errors().find(|error| *error != ErrorCode::MEMBER_ID_REQUIRED);
+        let last_error = &mut self.clients.all.get_mut(client)?.error;
+        *last_error = error.map(|error| (api, error)).or(last_error.filter(|(of, _)| *of != api));
+        if let Some(ErrorCode(error_code)) = error {
+            out.note(Note::Observed(Observation::Error { client, api_key: api.0, error_code }));
+        }
+        match api {
+            ApiKey::PRODUCE => self.on_produce_response(&exchange, out),
+            ApiKey::FETCH => self.on_fetch_response(fetch.as_deref()?, &exchange, out),
+            ApiKey::SHARE_FETCH => self.on_share_fetch_response(client, &exchange, out),
+            ApiKey::OFFSET_COMMIT => self.on_commit_response(client, &exchange, out),
+            _ if error.is_none() => self.on_group_response(client, &exchange),
+            _ => None,
+        }
+    }
+}
+
+/// The complete batches of a request or response.
+fn batches(records: Option<&Records>) -> impl Iterator<Item = Batch<Bytes>> + use<> {
+    Batches::new(records.and_then(|records| records.to_bytes().ok()).unwrap_or_default()).map_while(Result::ok)
+}
+
+/// False if the batch is too large to look into.
+fn for_each_record(batch: &Batch<Bytes>, visit: &mut dyn FnMut(Record<'_>)) -> bool {
+    let decompressed = batch.decompressed_records(DECOMPRESSED_BYTES_MAX);
+    if let Ok(bytes) = &decompressed {
+        batch.records_in(bytes).map_while(Result::ok).for_each(visit);
+    }
+    !matches!(decompressed, Err(RecordError::Packed { refused: Refused::TooLarge, .. }))
+}
+
+fn kept(bytes: Option<&[u8]>) -> Option<Bytes> {
+    bytes.map(|bytes| Bytes::copy_from_slice(&bytes[..bytes.len().min(KEPT_BYTES_MAX)]))
+}

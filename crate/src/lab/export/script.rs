@@ -1,0 +1,300 @@
+//! Writes one client's program from the reader's actions on it.
+//!
+//! Between two actions the client repeats its activity, which is a poll loop or a stream, or else waits.
+
+use super::Moment;
+use crate::experiment::writer::{duration, quoted, word};
+use crate::experiment::{Acknowledgement, Client, ClientCommand, ClientKind, Stream, TransactionControl};
+use crate::node::Duration;
+use crate::ordered::BTreeMap;
+use crate::script::program::{Program, StatementKind, TransactionCall};
+
+/// The reader's calls never end a client, so theirs must not either.
+pub(super) const ON_ERROR: &str = "  on error: print \"{class}: {message}\"";
+
+/// The most iterations of a counted `repeat`.
+const RECORDS_MAX: u64 = 1_000_000;
+
+/// What a client repeats. `parts` counts the loops that have been written for it.
+enum Activity {
+    /// A program's own `repeat forever`: what follows these words in its first line, and its body.
+    Loop {
+        interval: String,
+        body: Vec<String>,
+        parts: usize,
+    },
+    Stream {
+        stream: Stream,
+        prefix: String,
+        began: Duration,
+        parts: usize,
+    },
+}
+
+/// Every loop starts at `{i}` = 0, so the values of the later ones get a prefix.
+fn part_name(part: usize) -> String {
+    if part == 1 { String::new() } else { format!("{part}-") }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Status {
+    Open,
+    Closed,
+    /// Since this instant.
+    Crashed(Duration),
+}
+
+pub(super) struct Script {
+    pub client: Client,
+    lines: Vec<String>,
+    /// What a restart runs before the activity.
+    setup: Vec<String>,
+    activity: Option<Activity>,
+    status: Status,
+    /// The instant that the program has reached.
+    at: Duration,
+    /// The settings that the reader has changed.
+    overrides: BTreeMap<String, String>,
+    processing_time: Duration,
+    has_initialized_transactions: bool,
+    is_in_transaction: bool,
+}
+
+impl Script {
+    /// `source` may end with a `repeat forever`.
+    pub fn new(client: Client, source: &str) -> Script {
+        let mut script = Script {
+            client,
+            lines: Vec::new(),
+            setup: Vec::new(),
+            activity: None,
+            status: Status::Open,
+            at: Duration::ZERO,
+            overrides: BTreeMap::new(),
+            processing_time: Duration::ZERO,
+            has_initialized_transactions: false,
+            is_in_transaction: false,
+        };
+        script.load(source);
+        script
+    }
+
+    /// `None` if the program has neither ended nor an endless loop, so that nothing can follow it.
+    pub fn continuing(client: Client, program: Option<&Program>, has_ended: bool) -> Option<Script> {
+        let Some(program) = program else { return Some(Script::new(client, "")) };
+        let is_consumer = client.kind.is_consumer();
+        let mut script = Script::new(client, &program.lines.join("\n"));
+        if !program.interceptors.is_empty() || program.partitioner.is_some() {
+            // They must come first, and only once.
+            script.setup.clear();
+        }
+        for step in &program.steps {
+            match step.what {
+                StatementKind::Close => script.status = Status::Closed,
+                StatementKind::Transaction(TransactionCall::Init) => script.has_initialized_transactions = true,
+                StatementKind::Restart { .. } => {
+                    (script.status, script.has_initialized_transactions) = (Status::Open, false)
+                }
+                StatementKind::Crash => return None,
+                _ => {}
+            }
+        }
+        (script.activity.is_some() || (has_ended && !is_consumer)).then_some(script)
+    }
+
+    fn load(&mut self, source: &str) {
+        let lines: Vec<String> = source.lines().map(str::to_owned).collect();
+        let last = lines.iter().rposition(|line| !line.is_empty() && !line.starts_with([' ', '#']));
+        let endless = last.and_then(|at| Some((at, lines[at].strip_prefix("repeat forever")?.split_once(':')?.0)));
+        let Some((at, interval)) = endless else { return self.lines.extend(lines) };
+        self.activity =
+            Some(Activity::Loop { interval: interval.to_owned(), body: lines[at + 1..].to_vec(), parts: 0 });
+        self.setup = lines[..at].to_vec();
+        self.lines.extend_from_slice(&self.setup);
+    }
+
+    pub fn len(&self) -> usize {
+        self.lines.len()
+    }
+
+    pub fn push(&mut self, statements: &str) {
+        self.lines.extend(statements.lines().map(str::to_owned));
+    }
+
+    pub fn push_front(&mut self, statement: String) {
+        self.lines.insert(0, statement);
+    }
+
+    /// Whether it is a producer whose program ends.
+    pub fn is_finite_producer(&self) -> bool {
+        self.client.kind == ClientKind::Producer && self.activity.is_none()
+    }
+
+    /// Runs statements at an instant.
+    pub fn run(&mut self, now: &Moment, statements: &str) {
+        self.continue_until(now);
+        self.push(statements);
+    }
+
+    /// Starts a program at an instant.
+    pub fn start(&mut self, now: &Moment, source: &str) {
+        self.continue_until(now);
+        self.load(source);
+    }
+
+    fn continue_until(&mut self, now: &Moment) {
+        // `restart after` covers the time after a crash.
+        if now.at <= self.at || matches!(self.status, Status::Crashed(_)) {
+            return;
+        }
+        let since = std::mem::replace(&mut self.at, now.at);
+        // `repeat until` tests its condition before it pauses, so a stream would send one record too many.
+        let records = match &self.activity {
+            Some(Activity::Stream { stream, began, .. }) => {
+                let due_before = |at: Duration| at.0.saturating_sub(began.0).div_ceil(stream.interval().0);
+                Some((due_before(now.at) - due_before(since)).min(RECORDS_MAX))
+            }
+            _ => None,
+        };
+        let repeats = records != Some(0)
+            && self.repeat(|interval| match records {
+                Some(records) => format!("repeat {records}{interval}:"),
+                None => format!("repeat{interval} until reached({}):", now.label),
+            });
+        if !repeats || records.is_some() {
+            self.push(&format!("wait until reached({})", now.label));
+        }
+    }
+
+    /// Writes the activity as a loop, if there is one and the client can run it. `head` is given ` every …` or nothing.
+    fn repeat(&mut self, head: impl Fn(&str) -> String) -> bool {
+        let can_send = self.is_in_transaction || self.setting("transactional.id").is_none();
+        let (interval, body) = match &mut self.activity {
+            _ if self.status != Status::Open => return false,
+            Some(Activity::Loop { interval, body, parts }) => {
+                *parts += 1;
+                let counter = format!("{}{{i}}", part_name(*parts));
+                (
+                    interval.clone(),
+                    body.iter()
+                        .map(|line| if line.contains("+ {i}") { line.clone() } else { line.replace("{i}", &counter) })
+                        .collect(),
+                )
+            }
+            Some(Activity::Stream { stream, prefix, parts, .. }) if can_send => {
+                *parts += 1;
+                let key = if stream.keys == 0 { "null".to_owned() } else { format!("\"k{{i % {}}}\"", stream.keys) };
+                let part = part_name(*parts);
+                let send = format!("  send({}, {key}, {prefix}{part}{{i}})", stream.topic);
+                (
+                    format!(" every {}", duration(stream.interval())),
+                    vec![send, "    on throw: print \"{class}\"".to_owned()],
+                )
+            }
+            _ => return false,
+        };
+        self.push(&head(&interval));
+        for line in body {
+            let indent = &line[..line.len() - line.trim_start().len()];
+            let wait = format!("{indent}wait {}", duration(self.processing_time));
+            let is_slowed = self.processing_time > Duration::ZERO && line.split_whitespace().next() == Some("handle");
+            self.lines.push(line);
+            self.lines.extend(is_slowed.then_some(wait));
+        }
+        true
+    }
+
+    fn setting(&self, key: &str) -> Option<&String> {
+        self.overrides.get(key).or_else(|| self.client.config.get(key))
+    }
+
+    pub fn send(&mut self, now: &Moment, topic: &str, data: [&Option<String>; 2], partition: Option<i32>) {
+        let [key, value] = data.map(|text| text.as_deref().map_or_else(|| "null".to_owned(), quoted));
+        let partition = partition.map_or_else(String::new, |partition| format!(", partition {partition}"));
+        self.run(now, &format!("send({topic}, {key}, {value}{partition})\n  on throw: print \"{{class}}\""));
+    }
+
+    pub fn set_stream(&mut self, now: &Moment, stream: Option<Stream>, prefix: String) {
+        self.continue_until(now);
+        self.setup.clear();
+        self.activity = stream.map(|stream| Activity::Stream { stream, prefix, began: now.at, parts: 0 });
+    }
+
+    pub fn stream_until(&mut self, end: &Moment) {
+        if self.client.kind == ClientKind::Producer && self.activity.is_some() {
+            self.continue_until(end);
+        }
+    }
+
+    pub fn set_processing_time(&mut self, now: &Moment, time: Duration) {
+        self.continue_until(now);
+        self.processing_time = time;
+    }
+
+    /// Replaces the last statement of an added share consumer's loop.
+    pub fn set_acknowledgement(&mut self, now: &Moment, acknowledgement: Acknowledgement) {
+        self.continue_until(now);
+        if let Some(Activity::Loop { body, .. }) = &mut self.activity
+            && let Some(last) = body.last_mut()
+        {
+            *last = format!("    acknowledge({})", acknowledgement.name());
+        }
+    }
+
+    pub fn transact(&mut self, now: &Moment, command: TransactionControl) {
+        if !std::mem::replace(&mut self.has_initialized_transactions, true) {
+            self.run(now, &format!("init_transactions\n{ON_ERROR}"));
+        }
+        self.run(now, &format!("{}_transaction\n{ON_ERROR}", command.name()));
+        self.is_in_transaction = command == TransactionControl::Begin;
+    }
+
+    pub fn command(&mut self, now: &Moment, command: ClientCommand) {
+        self.continue_until(now);
+        match (command, self.status) {
+            (ClientCommand::Restart, _) => self.restart(now),
+            (_, Status::Crashed(_)) | (ClientCommand::Close, Status::Closed) => {}
+            (ClientCommand::Crash, _) => self.status = Status::Crashed(now.at),
+            (ClientCommand::Close, _) => {
+                self.push("close");
+                self.status = Status::Closed;
+            }
+        }
+    }
+
+    fn restart(&mut self, now: &Moment) {
+        let overrides: Vec<String> =
+            self.overrides.iter().map(|(key, value)| format!("{key}={}", word(value))).collect();
+        let overrides = if overrides.is_empty() { String::new() } else { format!("({})", overrides.join(", ")) };
+        let after = match self.status {
+            Status::Crashed(at) if at < now.at => format!(" after {}", duration(Duration(now.at.0 - at.0))),
+            _ => String::new(),
+        };
+        self.push(&format!("restart{overrides}{after}"));
+        self.lines.extend_from_slice(&self.setup);
+        (self.status, self.at) = (Status::Open, now.at);
+        (self.has_initialized_transactions, self.is_in_transaction) = (false, false);
+    }
+
+    /// A real client reads its settings only when it starts, so it restarts unless that would end a transaction.
+    pub fn configure(&mut self, now: &Moment, key: &str, value: &str) {
+        self.continue_until(now);
+        self.overrides.insert(key.to_owned(), value.to_owned());
+        if self.status == Status::Open && !self.is_in_transaction {
+            self.push("close");
+            self.restart(now);
+        }
+    }
+
+    pub fn finish(mut self) -> (Client, Vec<String>) {
+        let repeats = self.repeat(|interval| format!("repeat forever{interval}:"));
+        match self.status {
+            Status::Crashed(_) => self.push("crash"),
+            Status::Open if !repeats && self.client.kind == ClientKind::Producer && self.len() > 0 => {
+                self.push("flush")
+            }
+            _ => {}
+        }
+        (self.client, self.lines)
+    }
+}

@@ -1,0 +1,301 @@
+//! An admin client's queries: one whose result is stored, or those of a `wait until`, repeated until its condition
+//! holds. A query may take several requests: `logs` reads each replica separately.
+
+use super::running::State;
+use super::{Order, Programs};
+use crate::checksum::crc32c_append;
+use crate::node::{AdminCommand, CallId, Command, Duration, Exception, Instant, ReplicaRead, Reply, TopicPartition};
+use crate::record::Batches;
+use crate::script::expression::Value;
+use crate::script::program::{QUERY_INTERVAL, StatementKind, WorkersCall};
+use crate::script::question::{Field, QueryKind, QueryResult, Question};
+
+/// A node may be down or paused. After this long, the request is retried, or the replica counts as unavailable.
+const REQUEST_TIMEOUT: Duration = Duration::from_ms(1_000);
+
+/// The special timestamps of `ListOffsetsRequest`.
+pub(super) const LATEST: i64 = -1;
+pub(super) const EARLIEST: i64 = -2;
+
+#[derive(Debug, Clone)]
+pub(super) struct ClusterQuery {
+    /// Run in order; `at` is the index of the current one.
+    questions: Vec<Question>,
+    at: usize,
+    progress: Progress,
+    command: AdminCommand,
+    /// The call in flight; `None` during the backoff.
+    call: Option<CallId>,
+    /// When the request times out, or the backoff ends.
+    pub(super) until: Instant,
+}
+
+/// The partial result of one query.
+#[derive(Debug, Clone, Default)]
+struct Progress {
+    result: QueryResult,
+    replicas: Vec<i32>,
+    /// Parallel to the start of `replicas`. The last one may be incomplete.
+    logs: Vec<ReplicaLog>,
+}
+
+#[derive(Debug, Clone)]
+struct ReplicaLog {
+    log_start: i64,
+    log_end: i64,
+    high_watermark: i64,
+    digest: u32,
+    /// Each leader epoch with its first offset.
+    epochs: Vec<(i32, i64)>,
+    next_offset: i64,
+}
+
+const UNAVAILABLE: ReplicaLog =
+    ReplicaLog { log_start: -1, log_end: -1, high_watermark: -1, digest: 0, epochs: Vec::new(), next_offset: -1 };
+
+enum Next {
+    Request(AdminCommand),
+    Done,
+    Failed(Exception),
+}
+
+impl ClusterQuery {
+    pub(super) fn waits_for(&self, call: CallId) -> bool {
+        self.call == Some(call)
+    }
+}
+
+impl Programs {
+    pub(super) fn start_query(
+        &mut self,
+        now: Instant,
+        client: usize,
+        questions: Vec<Question>,
+        out: &mut Vec<Order>,
+    ) -> State {
+        let Some(first) = questions.first().map(|question| self.first_command(question)) else { return State::Ready };
+        let call = Some(self.order(client, Command::Admin(first.clone()), out));
+        let until = now + REQUEST_TIMEOUT;
+        State::Querying(ClusterQuery { questions, at: 0, progress: Progress::default(), command: first, call, until })
+    }
+
+    /// Handles the end of the backoff, or a request timeout.
+    pub(super) fn retry_query_if_due(&mut self, now: Instant, client: usize, out: &mut Vec<Order>) {
+        let Some(State::Querying(query)) = self.clients.get(client).map(|running| &running.state) else { return };
+        if query.until > now {
+            return;
+        }
+        let mut query = query.clone();
+        let state = match (query.call, &query.command) {
+            (Some(_), AdminCommand::ListOffset { of: Some(_), .. } | AdminCommand::FetchReplica { .. }) => {
+                let timeout = Exception::new("TimeoutException", String::new());
+                self.handle_query_reply(now, client, query, &Reply::Failed(timeout), out)
+            }
+            _ => {
+                query.call = Some(self.follow_up(client, Command::Admin(query.command.clone()), out));
+                query.until = now + REQUEST_TIMEOUT;
+                State::Querying(query)
+            }
+        };
+        self.set_state(client, state);
+    }
+
+    /// Sends the next request, or completes the statement.
+    pub(super) fn handle_query_reply(
+        &mut self,
+        now: Instant,
+        client: usize,
+        mut query: ClusterQuery,
+        reply: &Reply,
+        out: &mut Vec<Order>,
+    ) -> State {
+        let Some(question) = query.questions.get(query.at) else { return State::Ready };
+        let of = question.of.as_ref().map(|partition| self.suffix.partition(partition));
+        let next = match query.progress.next(question.asks, of, reply) {
+            Next::Request(command) => command,
+            Next::Done => {
+                let result = std::mem::take(&mut query.progress).result;
+                if let Some(kept) = self.result_name(client) {
+                    self.measures.kept.insert(kept, result);
+                    return self.complete_call(client, None);
+                }
+                self.measures.asked.insert(question.clone(), result);
+                query.at += 1;
+                match query.questions.get(query.at) {
+                    Some(question) => self.first_command(question),
+                    None if self.is_wait_over(client) => return State::Ready,
+                    None => return self.back_off(now, query),
+                }
+            }
+            Next::Failed(exception) if self.result_name(client).is_some() => {
+                return self.complete_call(client, Some(exception));
+            }
+            // `wait until` retries after any error.
+            Next::Failed(_) => {
+                self.measures.asked.remove(question);
+                return self.back_off(now, query);
+            }
+        };
+        query.call = Some(self.follow_up(client, Command::Admin(next.clone()), out));
+        query.command = next;
+        query.until = now + REQUEST_TIMEOUT;
+        State::Querying(query)
+    }
+
+    /// Starts again with the first query after [`QUERY_INTERVAL`].
+    fn back_off(&self, now: Instant, query: ClusterQuery) -> State {
+        let Some(first) = query.questions.first().map(|question| self.first_command(question)) else {
+            return State::Ready;
+        };
+        let (progress, until) = (Progress::default(), now + QUERY_INTERVAL);
+        State::Querying(ClusterQuery { at: 0, progress, command: first, call: None, until, ..query })
+    }
+
+    fn first_command(&self, question: &Question) -> AdminCommand {
+        let of = question.of.as_ref().map(|partition| self.suffix.partition(partition));
+        match (question.asks, of) {
+            (QueryKind::Describe | QueryKind::Logs, Some(partition)) => AdminCommand::DescribePartition { partition },
+            (QueryKind::Offsets, Some(partition)) => {
+                AdminCommand::ListOffset { partition, timestamp: EARLIEST, of: None }
+            }
+            _ => AdminCommand::DescribeQuorum,
+        }
+    }
+
+    /// The name under which the current statement stores its result, if any.
+    pub(super) fn result_name(&self, client: usize) -> Option<String> {
+        let (StatementKind::Ask { kept, .. }
+        | StatementKind::Query { kept, .. }
+        | StatementKind::Handle { kept, .. }
+        | StatementKind::Workers(WorkersCall::Submit { kept, .. })) = self.current_statement(client)?
+        else {
+            return None;
+        };
+        self.program_of(client)?.kept.get(*kept as usize).map(|(name, _)| name.clone())
+    }
+
+    /// Whether the current statement is a `wait until` whose condition holds.
+    pub(super) fn is_wait_over(&self, client: usize) -> bool {
+        let statement = self.current_statement(client);
+        matches!(statement, Some(StatementKind::WaitUntil(condition)) if self.holds(client, condition))
+    }
+}
+
+impl Progress {
+    /// Handles one reply. `of` is the partition, with the run's suffix.
+    fn next(&mut self, asks: QueryKind, of: Option<TopicPartition>, reply: &Reply) -> Next {
+        let list = |nodes: &[i32]| Value::List(nodes.iter().map(|node| i64::from(*node)).collect());
+        let set = |nodes: &[i32]| {
+            let mut nodes = nodes.to_vec();
+            nodes.sort_unstable();
+            list(&nodes)
+        };
+        match (asks, reply) {
+            (QueryKind::Logs, Reply::Partition(state)) => {
+                self.replicas = state.replicas.clone();
+                self.next_replica(of)
+            }
+            (_, Reply::Partition(state)) => {
+                self.result = vec![
+                    (Field::Leader, Value::Int(state.leader.into())),
+                    (Field::LeaderEpoch, Value::Int(state.leader_epoch.into())),
+                    (Field::Replicas, list(&state.replicas)),
+                    (Field::Isr, set(&state.isr)),
+                    (Field::Elr, set(&state.eligible_leader_replicas)),
+                    (Field::LastKnownElr, set(&state.last_known_elr)),
+                ];
+                Next::Done
+            }
+            (_, Reply::Quorum(state)) => {
+                self.result = vec![
+                    (Field::Controller, Value::Int(state.leader.into())),
+                    (Field::ControllerEpoch, Value::Int(state.leader_epoch.into())),
+                    (Field::Voters, set(&state.voters)),
+                    (Field::Observers, set(&state.observers)),
+                ];
+                Next::Done
+            }
+            (QueryKind::Offsets, Reply::Offset(offset)) => {
+                let is_first = self.result.is_empty();
+                self.result.push((if is_first { Field::Earliest } else { Field::Latest }, Value::Int(*offset)));
+                match of {
+                    Some(partition) if is_first => {
+                        Next::Request(AdminCommand::ListOffset { partition, timestamp: LATEST, of: None })
+                    }
+                    _ => Next::Done,
+                }
+            }
+            (QueryKind::Logs, Reply::Offset(offset)) => self.offset(of, *offset),
+            (_, Reply::Replica(read)) => self.read(of, read),
+            // An unavailable replica does not fail the query.
+            (QueryKind::Logs, Reply::Failed(_)) if !self.logs.is_empty() => {
+                if let Some(log) = self.logs.last_mut() {
+                    *log = UNAVAILABLE;
+                }
+                self.next_replica(of)
+            }
+            (_, Reply::Failed(exception)) => Next::Failed(exception.clone()),
+            _ => Next::Failed(Exception::new("IllegalStateException", String::new())),
+        }
+    }
+
+    fn next_replica(&mut self, of: Option<TopicPartition>) -> Next {
+        match (self.replicas.get(self.logs.len()), of) {
+            (Some(node), Some(partition)) => {
+                self.logs.push(UNAVAILABLE);
+                Next::Request(AdminCommand::ListOffset { partition, timestamp: EARLIEST, of: Some(*node) })
+            }
+            _ => {
+                let each = |what: fn(&ReplicaLog) -> i64| Value::List(self.logs.iter().map(what).collect());
+                let epochs = |log: &ReplicaLog| {
+                    let each = log.epochs.iter().map(|(epoch, start)| format!("{epoch}@{start}"));
+                    each.collect::<Vec<String>>().join(" ")
+                };
+                self.result = vec![
+                    (Field::LogStart, each(|log| log.log_start)),
+                    (Field::LogEnd, each(|log| log.log_end)),
+                    (Field::HighWatermark, each(|log| log.high_watermark)),
+                    (Field::Digest, each(|log| log.digest.into())),
+                    (Field::Epochs, Value::Texts(self.logs.iter().map(epochs).collect())),
+                ];
+                Next::Done
+            }
+        }
+    }
+
+    /// Records a replica's log start offset, or on the second call its log end offset.
+    fn offset(&mut self, of: Option<TopicPartition>, offset: i64) -> Next {
+        let node = self.logs.len().checked_sub(1).and_then(|at| self.replicas.get(at)).copied();
+        let (Some(log), Some(of_node), Some(partition)) = (self.logs.last_mut(), node, of.clone()) else {
+            return self.next_replica(of);
+        };
+        if log.log_start < 0 {
+            log.log_start = offset;
+            return Next::Request(AdminCommand::ListOffset { partition, timestamp: LATEST, of: Some(of_node) });
+        }
+        log.log_end = offset;
+        log.next_offset = log.log_start;
+        Next::Request(AdminCommand::FetchReplica { partition, offset: log.next_offset, of: of_node })
+    }
+
+    /// Adds one fetch response to the replica's digest and leader epochs.
+    fn read(&mut self, of: Option<TopicPartition>, read: &ReplicaRead) -> Next {
+        let node = self.logs.len().checked_sub(1).and_then(|at| self.replicas.get(at)).copied();
+        let (Some(log), Some(node), Some(partition)) = (self.logs.last_mut(), node, of.clone()) else {
+            return self.next_replica(of);
+        };
+        log.high_watermark = read.high_watermark;
+        for batch in Batches::new(read.records.clone()).map_while(Result::ok) {
+            let epoch = batch.partition_leader_epoch();
+            if log.epochs.last().is_none_or(|(last, _)| *last != epoch) {
+                log.epochs.push((epoch, batch.base_offset()));
+            }
+            log.digest = crc32c_append(log.digest, batch.bytes());
+            log.next_offset = batch.next_offset();
+        }
+        match read.records.is_empty() || log.next_offset >= log.high_watermark {
+            true => self.next_replica(of),
+            false => Next::Request(AdminCommand::FetchReplica { partition, offset: log.next_offset, of: node }),
+        }
+    }
+}

@@ -1,0 +1,149 @@
+//! The client calls of each query, and the fields of its result.
+
+use bytes::Bytes;
+
+use super::calls::{Calls, Interrupt, call};
+use super::cluster_query::{EARLIEST, LATEST};
+use crate::coordinator::partition_for;
+use crate::node::Command::{self, Admin};
+use crate::node::{AdminCommand, MemberDescription, TopicPartition};
+use crate::record::{Batch, Batches, EndTransactionMarker};
+use crate::script::expression::Value;
+use crate::script::program::Query;
+use crate::script::suffix::{Suffix, TRANSACTION_STATE_TOPIC};
+use crate::script::{Field, QueryResult};
+use crate::wire::messages::transaction_records::{TransactionLogKey, TransactionLogValue};
+use crate::wire::prefixed::{decode_key, decode_versioned};
+
+pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
+    Ok(match query {
+        Query::Group(id) => group(suffix.id(id), suffix, calls)?,
+        Query::Transaction(id) => {
+            let describe = AdminCommand::DescribeTransaction { transactional_id: suffix.id(id) };
+            let transaction = call!(calls, Admin(describe) => Transaction);
+            vec![
+                (Field::State, Value::Text(transaction.state.clone())),
+                (Field::Coordinator, Value::Int(transaction.coordinator.into())),
+                (Field::ProducerId, Value::Int(transaction.producer_id)),
+                (Field::ProducerEpoch, Value::Int(transaction.producer_epoch.into())),
+                (Field::Partitions, Value::Texts(suffix.labels(&transaction.partitions))),
+            ]
+        }
+        Query::TransactionLog(id) => vec![(Field::States, Value::Texts(transaction_states(&suffix.id(id), calls)?))],
+        Query::Markers(partition) => markers(suffix.partition(partition), calls)?,
+        Query::Position(partition) => {
+            let offset = call!(calls, Command::Position { partition: suffix.partition(partition) } => Offset);
+            vec![(Field::Offset, Value::Int(*offset))]
+        }
+        Query::EndOffsets(topic) => {
+            let topic = suffix.topic(topic);
+            let count = *call!(calls, Command::PartitionsFor { topic: topic.clone() } => Partitions);
+            let partitions = (0..count).map(|partition| TopicPartition { topic: topic.clone(), partition }).collect();
+            let mut offsets = call!(calls, Command::EndOffsets { partitions } => Offsets).clone();
+            offsets.sort_unstable();
+            vec![(Field::Offsets, Value::List(offsets.iter().map(|(_, offset)| *offset).collect()))]
+        }
+        Query::GroupMetadata => {
+            let metadata = call!(calls, Command::GroupMetadata => GroupMetadata);
+            vec![(Field::Generation, Value::Int(metadata.generation_id.into()))]
+        }
+    })
+}
+
+fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
+    let description = call!(calls, Admin(AdminCommand::DescribeGroup { group: group.clone() }) => Group);
+    // Each partition with its offset, and its lag if the broker reports that.
+    let mut committed: Vec<_> = if description.protocol == "share" {
+        description.share_offsets.iter().map(|(partition, offset, lag)| (partition, *offset, Some(*lag))).collect()
+    } else {
+        let list_offsets = AdminCommand::ListGroupOffsets { group, require_stable: false };
+        let offsets = call!(calls, Admin(list_offsets) => Offsets);
+        offsets.iter().map(|(partition, offset)| (partition, *offset, None)).collect()
+    };
+    committed.sort_by_key(|&(partition, ..)| (suffix.strip(&partition.topic), partition.partition));
+    let mut lag = Vec::new();
+    for &(partition, offset, reported) in &committed {
+        lag.push(match reported {
+            Some(lag) => lag,
+            None => calls.list_offset(partition, LATEST)?.saturating_sub(offset),
+        });
+    }
+    let mut members: Vec<&MemberDescription> = description.members.iter().collect();
+    members.sort_by_key(|&member| &member.client_id);
+    let assignment = |member: &&MemberDescription| {
+        format!("{}: {}", member.client_id, suffix.labels(&member.assignment).join(" ")).trim_end().to_string()
+    };
+    Ok(vec![
+        (Field::State, Value::Text(description.state.clone())),
+        (Field::Protocol, Value::Text(description.protocol.clone())),
+        (Field::Assignor, Value::Text(description.assignor.clone())),
+        (Field::Coordinator, Value::Int(description.coordinator.into())),
+        (Field::Members, Value::Texts(members.iter().map(|member| member.client_id.clone()).collect())),
+        (Field::Assignment, Value::Texts(members.iter().map(assignment).collect())),
+        (Field::PartitionCounts, Value::List(members.iter().map(|member| member.assignment.len() as i64).collect())),
+        (Field::Committed, Value::List(committed.iter().map(|(_, offset, _)| *offset).collect())),
+        (Field::Lag, Value::List(lag)),
+    ])
+}
+
+fn markers(partition: TopicPartition, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
+    let (batches, high_watermark) = read_log(&partition, calls)?;
+    let last_stable_offset = *call!(calls, Admin(AdminCommand::LastStableOffset { partition }) => Offset);
+    let markers: Vec<_> = batches.iter().filter_map(|batch| Some((batch, EndTransactionMarker::of(batch)?))).collect();
+    let types = markers.iter().map(|(_, marker)| if marker.committed { "COMMIT" } else { "ABORT" }.to_string());
+    Ok(vec![
+        (Field::Count, Value::Int(markers.len() as i64)),
+        (Field::Offsets, Value::List(markers.iter().map(|(batch, _)| batch.base_offset()).collect())),
+        (Field::Types, Value::Texts(types.collect())),
+        (Field::ProducerEpochs, Value::List(markers.iter().map(|(batch, _)| batch.producer_epoch().into()).collect())),
+        (Field::LastStableOffset, Value::Int(last_stable_offset)),
+        (Field::HighWatermark, Value::Int(high_watermark)),
+    ])
+}
+
+/// The state in each of an id's records in the transaction log.
+fn transaction_states(id: &str, calls: &mut Calls<'_>) -> Result<Vec<String>, Interrupt> {
+    let topic = TRANSACTION_STATE_TOPIC.to_string();
+    let partitions = *call!(calls, Admin(AdminCommand::CountPartitions { topic: topic.clone() }) => Partitions);
+    let partition = TopicPartition { topic, partition: partition_for(id, partitions) };
+    let mut states = Vec::new();
+    for batch in read_log(&partition, calls)?.0 {
+        let records = batch.records().into_iter().flatten().map_while(Result::ok);
+        states.extend(records.filter_map(|record| state_of(id, record.key?, record.value?)).map(str::to_string));
+    }
+    Ok(states)
+}
+
+/// The state in a transaction log record, if the record belongs to `id`.
+fn state_of(id: &str, key: &[u8], value: &[u8]) -> Option<&'static str> {
+    const STATES: [&str; 8] = [
+        "Empty",
+        "Ongoing",
+        "PrepareCommit",
+        "PrepareAbort",
+        "CompleteCommit",
+        "CompleteAbort",
+        "Dead",
+        "PrepareEpochFence",
+    ];
+    let key: TransactionLogKey = decode_key(&Bytes::copy_from_slice(key)).ok()?;
+    let value: TransactionLogValue = decode_versioned(&Bytes::copy_from_slice(value)).ok()?;
+    STATES.get(usize::try_from(value.transaction_status).ok()?).copied().filter(|_| key.transactional_id == id)
+}
+
+/// A partition's batches, including control batches, and its high watermark.
+fn read_log(partition: &TopicPartition, calls: &mut Calls<'_>) -> Result<(Vec<Batch<Bytes>>, i64), Interrupt> {
+    let mut offset = calls.list_offset(partition, EARLIEST)?;
+    let leader =
+        call!(calls, Admin(AdminCommand::DescribePartition { partition: partition.clone() }) => Partition).leader;
+    let mut batches = Vec::new();
+    loop {
+        let fetch = AdminCommand::FetchReplica { partition: partition.clone(), offset, of: leader };
+        let read = call!(calls, Admin(fetch) => Replica);
+        batches.extend(Batches::new(read.records.clone()).map_while(Result::ok));
+        match batches.last().map(Batch::next_offset) {
+            Some(next) if offset < next && next < read.high_watermark => offset = next,
+            _ => return Ok((batches, read.high_watermark)),
+        }
+    }
+}

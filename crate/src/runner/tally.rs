@@ -1,0 +1,85 @@
+//! Running totals of sends, so that a condition such as `count(ok) >= 1000` takes constant time after each event.
+
+use std::sync::Arc;
+
+use crate::node::ConsumerRecord;
+use crate::ordered::BTreeMap;
+use crate::script::expression::{Context, Expr, Ids, Value};
+use crate::script::{Measures, Sent};
+
+/// The lists that a send joins when it completes.
+const OUTCOMES: [Ids; 4] = [Ids::Ok, Ids::Failed, Ids::Thrown, Ids::OffsetMinusOne];
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Tally {
+    by_client: BTreeMap<Arc<str>, ClientTally>,
+}
+
+#[derive(Debug, Clone, Default)]
+struct ClientTally {
+    /// The ids of its sends.
+    sends: Vec<usize>,
+    /// Parallel to [`OUTCOMES`].
+    outcomes: [usize; OUTCOMES.len()],
+}
+
+impl ClientTally {
+    fn count(&self, ids: Ids) -> Option<usize> {
+        match ids {
+            Ids::Sent => Some(self.sends.len()),
+            _ => OUTCOMES.iter().zip(self.outcomes).find(|(list, _)| **list == ids).map(|(_, count)| count),
+        }
+    }
+}
+
+impl Tally {
+    pub fn sent(&mut self, client: &str, id: usize) {
+        self.by_client.entry(client.into()).or_default().sends.push(id);
+    }
+
+    pub fn completed(&mut self, sent: &Sent) {
+        let tally = self.by_client.entry(sent.client.clone()).or_default();
+        for (list, count) in OUTCOMES.iter().zip(&mut tally.outcomes) {
+            *count += usize::from(sent.is_in(*list));
+        }
+    }
+
+    /// As [`Expr::holds`], with a program's current record and its delivery count.
+    pub fn holds(&self, condition: &Expr, measures: &Measures, record: Option<(&ConsumerRecord, i16)>) -> bool {
+        condition.evaluate(&Tallied { tally: self, measures, record }) == Some(Value::Bool(true))
+    }
+}
+
+struct Tallied<'a> {
+    tally: &'a Tally,
+    measures: &'a Measures,
+    record: Option<(&'a ConsumerRecord, i16)>,
+}
+
+impl Context for Tallied<'_> {
+    fn measures(&self) -> &Measures {
+        self.measures
+    }
+
+    fn known_length(&self, list: &Expr) -> Option<usize> {
+        match list {
+            Expr::Ids(ids) if OUTCOMES.contains(ids) => self.tally.by_client.values().map(|one| one.count(*ids)).sum(),
+            Expr::By(inner, client) if let Expr::Ids(ids) = **inner => {
+                self.tally.by_client.get(client.as_str()).unwrap_or(&ClientTally::default()).count(ids)
+            }
+            _ => self.measures.known_length(list),
+        }
+    }
+
+    fn record(&self) -> Option<&ConsumerRecord> {
+        self.record.map(|(record, _)| record)
+    }
+
+    fn delivery_count(&self) -> i16 {
+        self.record.map_or(0, |(_, count)| count)
+    }
+
+    fn nth_send(&self, client: &str, n: usize) -> Option<&Sent> {
+        self.measures.sends.get(*self.tally.by_client.get(client)?.sends.get(n)?)
+    }
+}

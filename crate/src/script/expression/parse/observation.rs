@@ -1,0 +1,113 @@
+//! Reads the arguments of the functions of narration.
+
+use super::{Parser, Typed};
+use crate::experiment::Party;
+use crate::script::expression::observation::{MARK_KINDS, Parameter, signatures};
+use crate::script::expression::{Argument, Expr, Type};
+use crate::script::syntax::{SyntaxError, did_you_mean, is_bare, is_identifier, is_name};
+use crate::wire::api;
+
+impl Parser<'_, '_> {
+    pub(super) fn is_observation(&self, function: &str) -> bool {
+        let is_of_table = function == "keys" && self.names.tables.contains(&self.cursor.clone().run(is_identifier));
+        self.observes() && !is_of_table && signatures().any(|(name, ..)| name == function)
+    }
+
+    /// Reads arguments up to the closing bracket. Their number selects the signature.
+    pub(super) fn observed(&mut self, function: &str) -> Result<Typed, SyntaxError> {
+        let mut arguments = Vec::new();
+        for (_, observation, parameters, result) in signatures().filter(|(name, ..)| *name == function) {
+            for parameter in parameters.iter().skip(arguments.len()) {
+                if !arguments.is_empty() {
+                    self.close(",")?;
+                }
+                arguments.push(self.argument(function, *parameter)?);
+            }
+            if !self.cursor.clone().take(",") {
+                return Ok((Expr::Observed(observation, arguments), result));
+            }
+        }
+        Err(self.cursor.error(format!("expected `)`: `{function}` takes no further argument")))
+    }
+
+    fn argument(&mut self, function: &str, parameter: Parameter) -> Result<Argument, SyntaxError> {
+        self.cursor.skip_spaces();
+        Ok(match parameter {
+            Parameter::Partition => Argument::Partition(self.names.partition(&mut self.cursor)?),
+            Parameter::ClientOrNode if self.cursor.clone().run(is_name).parse::<i32>().is_ok() => {
+                Argument::Party(Party::Node(self.names.node(&mut self.cursor)?))
+            }
+            Parameter::Client | Parameter::ClientOrNode => Argument::Party(Party::Client(self.client()?)),
+            Parameter::Node => Argument::Value(self.node()?),
+            Parameter::Name => match self.cursor.string_or_run(is_bare)?.as_str() {
+                "" => return Err(self.cursor.error("expected a group id or a transactional id")),
+                name => Argument::Name(name.to_string()),
+            },
+            Parameter::Table => Argument::Name(self.table()?),
+            Parameter::Ids => Argument::Value(self.operand(0, Type::List, &format!("argument 1 of `{function}`"))?),
+            Parameter::Integer => {
+                Argument::Value(self.operand(0, Type::Number, &format!("argument 2 of `{function}`"))?)
+            }
+            Parameter::MarkKind => Argument::MarkKind(self.one_of("kind of event", MARK_KINDS)?),
+            Parameter::Api => {
+                let apis: Vec<_> = api::all().iter().map(|api| (api.name, api.key.0)).collect();
+                Argument::ApiKey(self.one_of("API", &apis)?)
+            }
+        })
+    }
+
+    fn one_of<T: Copy>(&mut self, what: &str, all: &[(&str, T)]) -> Result<T, SyntaxError> {
+        let place = self.cursor.place();
+        let word = self.cursor.run(is_name);
+        all.iter().find(|(name, _)| *name == word).map(|(_, value)| *value).ok_or_else(|| {
+            let near = did_you_mean(word, all.iter().map(|(name, _)| *name));
+            self.cursor.error_at(place, format!("there is no {what} `{word}`{near}"))
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::script::Names;
+    use crate::script::expression::{Type, observation, parse};
+
+    fn names() -> Names<'static> {
+        let (clients, topics, tables) = (vec!["Producer"], vec![("t", 1)], vec!["orders"]);
+        Names { clients, topics, tables, nodes: vec![1, 2], ..Names::default() }
+    }
+
+    #[test]
+    fn the_number_of_arguments_selects_the_result_type() {
+        for (text, expected) in [
+            ("log_end(t-0)", Type::List),
+            ("log_end(t-0, 2)", Type::Number),
+            ("log_end(t-0, leader(t-0))", Type::Number),
+            ("keys(orders) == keys(lost)", Type::Truth),
+            ("events(batch-retried, Producer) + requests(Produce) + lag(\"my group\") + now()", Type::Number),
+            ("status(1)", Type::Text),
+        ] {
+            assert_eq!(observation(text, &names()).map(|(_, found)| found), Ok(expected), "{text}");
+        }
+    }
+
+    #[test]
+    fn errors_say_where_and_suggest_the_nearest_name() {
+        for (text, expected) in [
+            ("valeus(ok)", "column 1: there is no function `valeus` (did you mean `values`?)"),
+            ("events(truncate)", "column 8: there is no kind of event `truncate` (did you mean `truncated`?)"),
+            ("requests(produce)", "column 10: there is no API `produce` (did you mean `Produce`?)"),
+            ("status(3)", "column 8: there is no node `3`"),
+            ("committed(billing)", "column 18: expected `,`"),
+            ("leader(t-0, 1)", "column 11: expected `)`: `leader` takes no further argument"),
+            ("values(1)", "column 8: this is a number, but argument 1 of `values` must be a list of numbers"),
+        ] {
+            assert_eq!(observation(text, &names()).expect_err(text).to_string(), format!("line 1, {expected}"));
+        }
+    }
+
+    #[test]
+    fn a_fact_cannot_read_the_simulator() {
+        let error = parse("now() > 1 s", &names()).unwrap_err();
+        assert_eq!(error.message, "`now` reads the simulator: use it only in [[step]], [[counter]] and [[bar]]");
+    }
+}

@@ -1,0 +1,85 @@
+//! Reads the fields of the current record: `value`, `{value}`, `header(retry)` and `"id-{key}"`.
+
+use super::{Parser, Scope, Typed};
+use crate::script::expression::record::{DELIVERY_COUNT, NO_DELIVERY_COUNT, RECORD_FIELDS};
+use crate::script::expression::{Expr, RecordField, Type, Value, placeholder};
+use crate::script::syntax::{SyntaxError, excerpt, is_identifier};
+
+pub(super) const HEADER: &str = "header";
+
+const FIELDS: &str = "use `key`, `value`, `offset`, `partition`, `topic` or `header(NAME)`";
+
+impl Parser<'_, '_> {
+    pub(super) fn has_record(&self) -> bool {
+        matches!(self.scope, Scope::Record { .. })
+    }
+
+    /// Whether a name is one for the current record. A counter of the same name hides it.
+    pub(super) fn is_of_record(&self, name: &str) -> bool {
+        let is_function = name == DELIVERY_COUNT && self.cursor.clone().take("(");
+        let is_field = !is_function && RECORD_FIELDS.iter().any(|(field, ..)| *field == name);
+        let is_header = matches!(name.split('.').next(), Some(HEADER | "headers"));
+        let is_result =
+            |first: &str| self.names.answers.contains(&first) || self.names.kept.iter().any(|(kept, _)| *kept == first);
+        (is_field || is_header || name == "null")
+            && !self.names.counters.contains(&name)
+            && !name.split_once('.').is_some_and(|(first, _)| is_result(first))
+    }
+
+    /// Takes a string if a quote comes next, with the record's fields in it.
+    pub(super) fn string(&mut self) -> Result<Option<Expr>, SyntaxError> {
+        let Scope::Record { has_delivery_count } = self.scope else {
+            return Ok(self.constant()?.map(|text| Expr::Value(Value::Text(text))));
+        };
+        let field = |word: &str| {
+            placeholder::record_field(word).filter(|field| has_delivery_count || *field != RecordField::DeliveryCount)
+        };
+        let Some(parts) = self.cursor.string_parts(&field)? else { return Ok(None) };
+        Ok(Some(match &parts[..] {
+            [] => Expr::Value(Value::Text(String::new())),
+            [text @ Expr::Value(_)] => text.clone(),
+            _ => Expr::Joined(parts),
+        }))
+    }
+
+    /// Takes a string in which nothing is replaced. Outside programs, all braces are literal.
+    pub(super) fn constant(&mut self) -> Result<Option<String>, SyntaxError> {
+        if self.scope == Scope::Program || self.has_record() { self.cursor.constant() } else { self.cursor.string() }
+    }
+
+    /// What follows the `{` at `brace`.
+    pub(super) fn placeholder(&mut self, brace: usize) -> Result<Typed, SyntaxError> {
+        let place = self.cursor.place();
+        let name = self.cursor.run(is_identifier);
+        if !self.has_record() && !self.is_of_record(name) {
+            return Err(self.cursor.error_at(brace, "an expression needs no braces: remove them"));
+        }
+        let field = self.record_field(place, name)?;
+        self.close("}")?;
+        Ok(field)
+    }
+
+    pub(super) fn record_field(&mut self, place: usize, name: &str) -> Result<Typed, SyntaxError> {
+        if !self.has_record() {
+            return Err(self.cursor.error_at(place, format!("`{name}` can only be used below `for each record:`")));
+        }
+        if name == DELIVERY_COUNT && matches!(self.scope, Scope::Record { has_delivery_count: false }) {
+            return Err(self.cursor.error_at(place, NO_DELIVERY_COUNT));
+        }
+        if let Some((_, field, found)) = RECORD_FIELDS.into_iter().find(|(field, ..)| *field == name) {
+            return Ok((Expr::Record(field), found));
+        }
+        if name == "null" {
+            return Ok((Expr::Null, Type::Text));
+        }
+        if name != HEADER || !self.cursor.take("(") {
+            return Err(self.cursor.error_at(place, format!("a record has no field `{}`: {FIELDS}", excerpt(name))));
+        }
+        let header = self.cursor.constant_or_word()?;
+        if header.is_empty() {
+            return Err(self.cursor.error("expected a header's name"));
+        }
+        self.close(")")?;
+        Ok((Expr::Record(RecordField::Header(header)), Type::Text))
+    }
+}

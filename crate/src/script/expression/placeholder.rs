@@ -1,0 +1,98 @@
+//! Finds the placeholders in a program's strings, and warns of those that are not replaced.
+
+use super::record::RECORD_FIELDS;
+use super::{Expr, RecordField, Value};
+use crate::script::syntax::{Cursor, SyntaxError, excerpt, is_bare, is_word};
+
+/// The placeholders of an exception.
+pub const EXCEPTION: [&str; 3] = ["class", "message", "cause"];
+
+/// If `text` starts like a placeholder: its name, and the text after its `}` if it has one. Any other brace, as in
+/// `{"id": 1}` or `{}`, is literal.
+pub fn placeholder(text: &str) -> Option<(&str, Option<&str>)> {
+    let inside = text.strip_prefix('{')?;
+    if let Some((word, after)) = braced(text).filter(|(word, _)| header_name(word).is_some()) {
+        return Some((word, Some(after)));
+    }
+    let after = inside.trim_start_matches(|c| is_word(c) || " %+-*".contains(c));
+    let word = &inside[..inside.len() - after.len()];
+    let is_name = word.trim_start().starts_with(|c: char| c.is_ascii_alphabetic());
+    (is_name && (after.is_empty() || after.starts_with('}'))).then(|| (word, after.strip_prefix('}')))
+}
+
+/// What is between the `{` that `text` starts with and its `}`, if that has no braces, and the text after it.
+pub fn braced(text: &str) -> Option<(&str, &str)> {
+    let inside = text.strip_prefix('{')?;
+    let (word, rest) = inside.split_at(inside.find(['{', '}'])?);
+    Some((word, rest.strip_prefix('}')?))
+}
+
+/// The `retry` of `header(retry)` and `header("retry")`.
+pub fn header_name(word: &str) -> Option<&str> {
+    let name = word.strip_prefix("header(")?.strip_suffix(')')?.trim_matches([' ', '\\', '"', '\'']);
+    (!name.is_empty()).then_some(name)
+}
+
+/// The field that a placeholder stands for.
+pub fn record_field(word: &str) -> Option<RecordField> {
+    let header = header_name(word).map(|name| RecordField::Header(name.to_owned()));
+    header.or(RECORD_FIELDS.into_iter().find_map(|(name, field, _)| (name == word).then_some(field)))
+}
+
+/// Whether a statement's value can have this placeholder, in a suitable block.
+pub fn is_known(word: &str) -> bool {
+    record_field(word).is_some() || EXCEPTION.contains(&word) || word.split('%').next().map(str::trim_end) == Some("i")
+}
+
+/// In a pattern, `{n}` is any number.
+const ANY_NUMBER: &str = "n";
+
+impl Cursor<'_> {
+    /// Takes a string if a quote comes next: its texts, and the field that `resolve` gives for each placeholder.
+    pub(super) fn string_parts(
+        &mut self,
+        resolve: &dyn Fn(&str) -> Option<RecordField>,
+    ) -> Result<Option<Vec<Expr>>, SyntaxError> {
+        let place = self.place();
+        let Some(quoted) = self.raw_string()? else { return Ok(None) };
+        let (mut parts, mut rest) = (Vec::new(), quoted.text);
+        while let Some((c, after)) = quoted.next_character(rest) {
+            if let Some((word, Some(after))) = placeholder(rest).filter(|(word, _)| *word != ANY_NUMBER) {
+                if let Some(field) = resolve(word) {
+                    parts.push(Expr::Record(field));
+                    rest = after;
+                    continue;
+                }
+                self.warn_of_literal(place, word);
+            }
+            match parts.last_mut() {
+                Some(Expr::Value(Value::Text(text))) => text.push(c),
+                _ => parts.push(Expr::Value(Value::Text(c.to_string()))),
+            }
+            rest = after;
+        }
+        Ok(Some(parts))
+    }
+
+    /// Takes a string in which nothing is replaced, if a quote comes next.
+    pub(crate) fn constant(&mut self) -> Result<Option<String>, SyntaxError> {
+        Ok(self.string_parts(&|_| None)?.map(|mut parts| match parts.pop() {
+            Some(Expr::Value(Value::Text(text))) => text,
+            _ => String::new(),
+        }))
+    }
+
+    /// As [`Cursor::constant`], or else a word.
+    pub(crate) fn constant_or_word(&mut self) -> Result<String, SyntaxError> {
+        Ok(self.constant()?.unwrap_or_else(|| self.run(is_bare).to_string()))
+    }
+
+    /// It is no error, because released files may rely on the literal text.
+    pub(crate) fn warn_of_literal(&mut self, place: usize, word: &str) {
+        let message = format!(
+            "`{{{}}}` is not a placeholder here, and stays as written: if you mean that, write `\\{{` in backquotes",
+            excerpt(word)
+        );
+        self.warnings.push(self.error_at(place, message));
+    }
+}

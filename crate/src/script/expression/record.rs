@@ -1,0 +1,51 @@
+//! The fields of the current record that a condition below `for each record:` can use.
+
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+
+use super::{Type, Value};
+use crate::node::ConsumerRecord;
+
+/// A field of the current record of `for each record`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum RecordField {
+    Key,
+    Value,
+    Offset,
+    Partition,
+    Topic,
+    /// The last header of this name, as `Headers.lastHeader` finds it.
+    Header(String),
+    /// Only for a share consumer: 1 at the first delivery.
+    DeliveryCount,
+}
+
+pub(crate) const DELIVERY_COUNT: &str = "delivery_count";
+pub(crate) const NO_DELIVERY_COUNT: &str = "`delivery_count` needs a client with `kind = \"share-consumer\"`";
+
+/// The fields that have no argument.
+pub(super) const RECORD_FIELDS: [(&str, RecordField, Type); 6] = [
+    ("key", RecordField::Key, Type::Text),
+    ("value", RecordField::Value, Type::Text),
+    ("offset", RecordField::Offset, Type::Number),
+    ("partition", RecordField::Partition, Type::Number),
+    ("topic", RecordField::Topic, Type::Text),
+    (DELIVERY_COUNT, RecordField::DeliveryCount, Type::Number),
+];
+
+impl RecordField {
+    /// `None` for a null, and for a header that the record lacks.
+    pub(crate) fn of(&self, record: &ConsumerRecord, delivery_count: i16) -> Option<Value> {
+        let text = |bytes: &Option<Bytes>| Some(Value::Text(String::from_utf8_lossy(bytes.as_ref()?).into_owned()));
+        match self {
+            RecordField::Key => text(&record.key),
+            RecordField::Value => text(&record.value),
+            RecordField::Offset => Some(Value::Int(record.offset)),
+            RecordField::Partition => Some(Value::Int(record.partition.partition.into())),
+            RecordField::Topic => Some(Value::Text(record.partition.topic.clone())),
+            RecordField::Header(name) => text(&record.headers.iter().rfind(|(known, _)| known == name)?.1),
+            RecordField::DeliveryCount => Some(Value::Int(delivery_count.into())),
+        }
+    }
+}

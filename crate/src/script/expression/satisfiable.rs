@@ -1,0 +1,144 @@
+//! Finds conditions that no run can make true. It compares ranges of values, so it finds only some of them, but it
+//! never reports one that can hold.
+
+use std::ops::RangeInclusive;
+
+use super::{
+    Argument, Expr, Function, GroupObservation, Ids, Observation, Operator, RecordField, TransactionObservation, Value,
+};
+use crate::script::Field;
+use crate::script::program::{Program, StatementKind};
+use crate::script::syntax::{did_you_mean, excerpt};
+
+const ANY: RangeInclusive<i64> = i64::MIN..=i64::MAX;
+const NOT_NEGATIVE: RangeInclusive<i64> = 0..=i64::MAX;
+
+/// The lists that have only the sends of programs, outside `repeat forever`.
+const SCRIPTED: [Ids; 5] = [Ids::Sent, Ids::Ok, Ids::Failed, Ids::Thrown, Ids::OffsetMinusOne];
+
+const STATUSES: &[&str] =
+    &["idle", "starting", "running", "paused", "crashed", "power-cut", "disk-lost", "shut-down", "closed"];
+const GROUP_STATES: &[&str] =
+    &["Empty", "PreparingRebalance", "CompletingRebalance", "Assigning", "Reconciling", "Stable", "Dead"];
+const TRANSACTION_STATES: &[&str] =
+    &["Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort"];
+
+const NO_SENDS: &str = "its lists have only the sends of programs, outside `repeat forever`, and there are none: use \
+                        `total_sent()`, `total_acknowledged()` or `total_failed()`";
+
+impl Expr {
+    /// A warning, if this condition cannot become true in an experiment with these programs.
+    pub(crate) fn never_holds(&self, programs: &[Program]) -> Option<String> {
+        let has_sends = programs.iter().any(Program::has_measured_send);
+        let reason = Analysis { has_sends: true }.excludes(self, true);
+        let reason = reason.or_else(|| Analysis { has_sends }.excludes(self, true).map(|_| NO_SENDS.to_string()))?;
+        Some(format!("this condition can never be true: {reason}"))
+    }
+}
+
+impl Program {
+    fn has_measured_send(&self) -> bool {
+        let mut sends = self.steps.iter().enumerate().filter(|(_, step)| matches!(step.what, StatementKind::Send(_)));
+        sends.any(|(index, _)| !self.blocks_around(index).any(|(_, head)| head.is_endless()))
+    }
+}
+
+#[derive(Clone, Copy)]
+struct Analysis {
+    /// Whether the lists of [`SCRIPTED`] can have an item.
+    has_sends: bool,
+}
+
+impl Analysis {
+    /// Why `condition` cannot be `wanted`.
+    fn excludes(self, condition: &Expr, wanted: bool) -> Option<String> {
+        match condition {
+            Expr::Value(Value::Bool(constant)) => (*constant != wanted).then(|| "it is constant".to_string()),
+            Expr::Not(operand) => self.excludes(operand, !wanted),
+            Expr::Fate(..) => (wanted && !self.has_sends).then(String::new),
+            Expr::Binary(operator @ (Operator::And | Operator::Or), a, b) => {
+                let (a, b) = (self.excludes(a, wanted), self.excludes(b, wanted));
+                if (*operator == Operator::And) == wanted { a.or(b) } else { b.and(a) }
+            }
+            Expr::Binary(operator, a, b) => {
+                let operator = if wanted { *operator } else { opposite(*operator) };
+                let unknown = || unknown_text(a, b).or_else(|| unknown_text(b, a));
+                let unknown = (operator == Operator::Equal).then(unknown).flatten();
+                unknown.or_else(|| self.out_of_range(operator, a, b))
+            }
+            _ => None,
+        }
+    }
+
+    fn out_of_range(self, operator: Operator, a: &Expr, b: &Expr) -> Option<String> {
+        let (a, b) = (self.range(a), self.range(b));
+        let is_possible = match operator {
+            Operator::Equal => a.start() <= b.end() && b.start() <= a.end(),
+            Operator::NotEqual => a != b || a.start() != a.end(),
+            Operator::Less => a.start() < b.end(),
+            Operator::LessOrEqual => a.start() <= b.end(),
+            Operator::Greater => a.end() > b.start(),
+            _ => a.end() >= b.start(),
+        };
+        (!is_possible).then(|| "a comparison is false for every value that its sides can have".to_string())
+    }
+
+    fn range(self, number: &Expr) -> RangeInclusive<i64> {
+        match number {
+            Expr::Value(Value::Int(constant)) => *constant..=*constant,
+            Expr::Call(Function::Count, list) if !self.has_sends && list.iter().all(is_scripted) => 0..=0,
+            Expr::Call(Function::Count, _)
+            | Expr::Counter(_)
+            | Expr::Rows(_)
+            | Expr::Kept(_, Field::Count)
+            | Expr::Record(RecordField::Offset | RecordField::Partition | RecordField::DeliveryCount)
+            | Expr::Observed(Observation::Total(_) | Observation::Now, _) => NOT_NEGATIVE,
+            Expr::Binary(Operator::Add, a, b) => {
+                let (a, b) = (self.range(a), self.range(b));
+                a.start().saturating_add(*b.start())..=a.end().saturating_add(*b.end())
+            }
+            Expr::Binary(Operator::Subtract, a, b) => {
+                let (a, b) = (self.range(a), self.range(b));
+                a.start().saturating_sub(*b.end())..=a.end().saturating_sub(*b.start())
+            }
+            _ => ANY,
+        }
+    }
+}
+
+fn is_scripted(list: &Expr) -> bool {
+    match list {
+        Expr::Ids(ids) => SCRIPTED.contains(ids),
+        Expr::By(inner, _) | Expr::Said(inner, _) => is_scripted(inner),
+        Expr::Observed(Observation::Sends(_), arguments) => {
+            arguments.iter().any(|argument| matches!(argument, Argument::Value(inner) if is_scripted(inner)))
+        }
+        _ => false,
+    }
+}
+
+fn opposite(comparison: Operator) -> Operator {
+    match comparison {
+        Operator::Equal => Operator::NotEqual,
+        Operator::NotEqual => Operator::Equal,
+        Operator::Less => Operator::GreaterOrEqual,
+        Operator::LessOrEqual => Operator::Greater,
+        Operator::Greater => Operator::LessOrEqual,
+        _ => Operator::Less,
+    }
+}
+
+/// Why `state` never equals `text`.
+fn unknown_text(state: &Expr, text: &Expr) -> Option<String> {
+    let (Expr::Observed(observation, _), Expr::Value(Value::Text(text))) = (state, text) else { return None };
+    let (function, known) = match observation {
+        Observation::Status => ("status", STATUSES),
+        Observation::Group(GroupObservation::State) => ("group_state", GROUP_STATES),
+        Observation::Transaction(TransactionObservation::State) => ("transaction_state", TRANSACTION_STATES),
+        _ => return None,
+    };
+    (!known.contains(&text.as_str())).then(|| {
+        let near = did_you_mean(text, known.iter().copied());
+        format!("`{function}` is never `{}`{near}: its values are {}", excerpt(text), known.join(", "))
+    })
+}

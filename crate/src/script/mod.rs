@@ -1,0 +1,13 @@
+//! The script language: programs, expressions and what they are evaluated on, and their translation to Java.
+
+pub mod expression;
+pub(crate) mod measures;
+mod names;
+pub mod program;
+pub(crate) mod question;
+pub(crate) mod suffix;
+pub mod syntax;
+
+pub use self::measures::{Acked, Drained, Failure, Measures, Outcome, Sent, Thrown};
+pub use self::names::Names;
+pub use self::question::{Field, QueryKind, QueryResult, Question};

@@ -1,0 +1,161 @@
+//! An admin client's calls, and queries of every client.
+
+use super::source::{list, partition, string};
+use super::writer::Writer;
+use crate::experiment::ClientKind;
+use crate::node::{AdminCommand, ConfigResource, NewTopic, TopicPartition};
+use crate::script::expression::Expr;
+use crate::script::program::{Query, StatementKind, Step};
+use crate::script::{QueryKind, Question};
+
+/// Java's keywords, and the variables of the generated code.
+const RESERVED: &str = "abstract assert boolean break byte case catch char class const continue default do double else \
+    enum extends false final finally float for goto if implements import instanceof int interface long native new null \
+    package private protected public return short static strictfp super switch synchronized this throw throws transient \
+    true try var void volatile while yield admin args bootstrapServers consumer db e future i killing n originalProps \
+    outputProps producer props record records";
+
+impl Writer<'_> {
+    pub fn admin_call(&mut self, step: &Step, command: &AdminCommand) {
+        let of = |of: &TopicPartition| partition(&of.topic, of.partition);
+        let call = match command {
+            AdminCommand::CreateTopics { topics } => {
+                format!("createTopics(List.of({}))", list(&mut topics.iter().map(new_topic)))
+            }
+            AdminCommand::AlterConfigs { resource, changes } => {
+                let (kind, name) = match resource {
+                    ConfigResource::Topic(topic) => ("TOPIC", topic.clone()),
+                    ConfigResource::Broker(node) => ("BROKER", node.to_string()),
+                    ConfigResource::ClusterDefault => ("BROKER", String::new()),
+                    ConfigResource::Group(id) => ("GROUP", id.clone()),
+                };
+                let change = |(key, value): &(String, Option<String>)| {
+                    let (value, operation) =
+                        value.as_deref().map_or(("null".into(), "DELETE"), |to| (string(to), "SET"));
+                    format!(
+                        "new AlterConfigOp(new ConfigEntry({}, {value}), AlterConfigOp.OpType.{operation})",
+                        string(key)
+                    )
+                };
+                let resource = format!("new ConfigResource(ConfigResource.Type.{kind}, {})", string(&name));
+                format!(
+                    "incrementalAlterConfigs(Map.of({resource}, List.of({})))",
+                    list(&mut changes.iter().map(change))
+                )
+            }
+            AdminCommand::ElectLeaders { partition, unclean } => {
+                let kind = if *unclean { "UNCLEAN" } else { "PREFERRED" };
+                format!("electLeaders(ElectionType.{kind}, Set.of({}))", of(partition))
+            }
+            AdminCommand::DeleteRecords { partition, offset } => {
+                format!("deleteRecords(Map.of({}, RecordsToDelete.beforeOffset({offset}L)))", of(partition))
+            }
+            AdminCommand::Reassign { partition, replicas } => {
+                let target = format!("Optional.of(new NewPartitionReassignment({}))", nodes(replicas));
+                format!("alterPartitionReassignments(Map.of({}, {target}))", of(partition))
+            }
+            AdminCommand::DeleteTopics { topics } => {
+                format!("deleteTopics(List.of({}))", list(&mut topics.iter().map(|topic| string(topic))))
+            }
+            AdminCommand::CreatePartitions { topic, total } => {
+                format!("createPartitions(Map.of({}, NewPartitions.increaseTo({total})))", string(topic))
+            }
+            // The grammar has no statement for the others.
+            _ => return self.leave_out(),
+        };
+        self.call(step, &format!("admin.{call}.all().get();"));
+    }
+
+    pub fn ask(&mut self, step: &Step, question: &Question, kept: u32) {
+        match request(question) {
+            Some((class, call)) => self.store(step, class, &call, kept, None),
+            None => self.leave_out(),
+        }
+    }
+
+    pub fn query(&mut self, step: &Step, query: &Query, kept: u32, until: Option<&Expr>) {
+        let (class, call) = match query {
+            Query::Group(id) if self.is_share_group(id) => ("Group", format!("describeShareGroup({})", string(id))),
+            Query::Group(id) => ("Group", format!("describeGroup({})", string(id))),
+            Query::Transaction(id) => ("TransactionDescription", format!("describeTransaction({})", string(id))),
+            Query::Position(of) => ("long", format!("consumer.position({})", partition(&of.topic, of.partition))),
+            Query::EndOffsets(topic) => {
+                ("Map<TopicPartition, Long>", format!("consumer.endOffsets(partitionsOf({}))", string(topic)))
+            }
+            Query::GroupMetadata => ("ConsumerGroupMetadata", "consumer.groupMetadata()".to_string()),
+            Query::TransactionLog(_) | Query::Markers(_) => return self.leave_out(),
+        };
+        self.store(step, class, &call, kept, until);
+    }
+
+    /// Whether a share consumer has this `group.id`, from the start or after a `restart`.
+    fn is_share_group(&self, id: &str) -> bool {
+        let Some(experiment) = self.experiment else { return false };
+        experiment.clients.iter().filter(|client| client.kind == ClientKind::ShareConsumer).any(|client| {
+            let steps = experiment.program_of(&client.name).into_iter().flat_map(|program| &program.steps);
+            let later = steps.filter_map(|step| match &step.what {
+                StatementKind::Restart { config, .. } => config.get("group.id")?.as_ref(),
+                _ => None,
+            });
+            later.chain(client.config.get("group.id")).any(|group| group == id)
+        })
+    }
+
+    fn store(&mut self, step: &Step, class: &'static str, call: &str, kept: u32, until: Option<&Expr>) {
+        let name = self.program.kept.get(kept as usize).map_or("", |(name, _)| name);
+        let variable = identifier(name);
+        if !self.results.iter().any(|(_, known)| *known == variable) {
+            self.results.push((class, variable.clone()));
+        }
+        let mut java = format!("{variable} = {call};");
+        if let Some(condition) = until {
+            java = format!("waitUntil(() -> {{\n{java}\nreturn {};\n}});", self.condition(condition, true));
+        }
+        self.call(step, &java);
+        self.hide(&format!("report(\"result\", {}, {variable});", string(name)));
+    }
+}
+
+/// The type of a question's answer, and the call that returns it.
+pub(super) fn request(question: &Question) -> Option<(&'static str, String)> {
+    let (class, method) = match question.asks {
+        QueryKind::Describe => ("TopicPartitionInfo", "describePartition"),
+        QueryKind::Offsets => ("OffsetRange", "listOffsets"),
+        QueryKind::Quorum => ("QuorumInfo", "describeQuorum"),
+        _ => return None,
+    };
+    let arguments = question.of.as_ref().map(|of| format!("{}, {}", string(&of.topic), of.partition));
+    Some((class, format!("{method}({})", arguments.unwrap_or_default())))
+}
+
+/// The variable for a result. A capitalized name could hide a class.
+pub(super) fn identifier(name: &str) -> String {
+    let stem = name.trim_end_matches(|c: char| c == '_' || c.is_ascii_digit());
+    let is_free = stem.starts_with(|c: char| c.is_ascii_lowercase()) && !RESERVED.split(' ').any(|word| word == stem);
+    if is_free { name.to_string() } else { format!("{name}_") }
+}
+
+pub(super) fn new_topic(topic: &NewTopic) -> String {
+    let layout = match topic.assignment.as_slice() {
+        [] => format!("{}, (short) {}", topic.partitions, topic.replication_factor),
+        assignment => map((0..).zip(assignment).map(|(index, ids)| format!("{index}, {}", nodes(ids))).collect()),
+    };
+    let mut java = format!("new NewTopic({}, {layout})", string(&topic.name));
+    if !topic.configs.is_empty() {
+        let configs = topic.configs.iter().map(|(key, value)| format!("{}, {}", string(key), string(value)));
+        java += &format!(".configs({})", map(configs.collect()));
+    }
+    java
+}
+
+/// `Map.of` takes at most ten entries.
+fn map(entries: Vec<String>) -> String {
+    match entries.len() {
+        0..=10 => format!("Map.of({})", entries.join(", ")),
+        _ => format!("Map.ofEntries(Map.entry({}))", entries.join("), Map.entry(")),
+    }
+}
+
+fn nodes(ids: &[i32]) -> String {
+    format!("List.of({})", list(&mut ids.iter().map(i32::to_string)))
+}

@@ -1,0 +1,226 @@
+//! A consumer's calls, and what it does with its records: `handle`, its workers and the database.
+
+use super::source::{list, number, partition, string};
+use super::writer::{Writer, handles, milliseconds, text};
+use crate::node::Duration;
+use crate::script::program::{
+    ConsumerCall, DatabaseCall, Insert, Offsets, On, POLL_UNTIL_TIMEOUT, PollGoal, Row, StartAt, StatementKind, Step,
+    TransactionCall, WorkersCall,
+};
+
+pub(super) const NEW_RECORDS: &str = "records = new ArrayList<>();";
+
+impl Writer<'_> {
+    pub fn uses_records(&self) -> bool {
+        self.has(|what| {
+            matches!(
+                what,
+                StatementKind::ForEachRecord { .. }
+                    | StatementKind::Handle { .. }
+                    | StatementKind::Drain { .. }
+                    | StatementKind::Consumer(ConsumerCall::PollUntil(PollGoal::Records(_)))
+                    | StatementKind::Transaction(TransactionCall::SendOffsets(Offsets::Polled))
+            )
+        })
+    }
+
+    /// Whether `records` is a list. Otherwise it is whatever one `poll()` returned.
+    pub fn collects_records(&self) -> bool {
+        let mut steps = self.program.steps.iter().enumerate();
+        steps.any(|(index, step)| match step.what {
+            StatementKind::Drain { .. } | StatementKind::Consumer(ConsumerCall::PollUntil(_)) => true,
+            StatementKind::ForEachRecord { .. } => self.counts_iterations(index),
+            _ => false,
+        })
+    }
+
+    pub fn poll(&mut self, step: &Step, timeout: Duration) {
+        let java = match (self.uses_records(), self.collects_records()) {
+            (false, _) => format!("{};", poll(timeout)),
+            (true, false) => format!("records = {};", poll(timeout)),
+            (true, true) => format!("{NEW_RECORDS}\n{}.forEach(records::add);", poll(timeout)),
+        };
+        self.call(step, &java);
+    }
+
+    fn poll_while(&self, unfinished: &str) -> String {
+        let poll = poll(POLL_UNTIL_TIMEOUT);
+        match self.uses_records() {
+            true => format!("{NEW_RECORDS}\ndo {{\n{poll}.forEach(records::add);\n}} while ({unfinished});"),
+            false => format!("do {{\n{poll};\n}} while ({unfinished});"),
+        }
+    }
+
+    pub fn drain(&mut self, topic: &str) {
+        self.show(&format!("consumer.assign(partitionsOf({}));", string(topic)));
+        self.show("consumer.seekToBeginning(consumer.assignment());");
+        self.show(&self.poll_while("!isCaughtUp()"));
+        self.hide("records.forEach(read -> printRecord(\"read\", read));");
+    }
+
+    pub fn seek(&mut self, step: &Step, topic: &str, index: i32, to: StartAt) {
+        let partition = partition(topic, index);
+        let java = match to {
+            StartAt::Beginning => format!("consumer.seekToBeginning(List.of({partition}));"),
+            StartAt::End => format!("consumer.seekToEnd(List.of({partition}));"),
+            StartAt::Offset(offset) => format!("consumer.seek({partition}, {});", number(offset)),
+        };
+        self.call(step, &java);
+    }
+
+    pub fn consumer_call(&mut self, step: &Step, call: &ConsumerCall) {
+        let java = match call {
+            ConsumerCall::Subscribe(topics) => {
+                return self
+                    .subscribe(step, &format!("List.of({})", list(&mut topics.iter().map(|name| string(name)))));
+            }
+            ConsumerCall::SubscribePattern(pattern) => {
+                return self.subscribe(step, &format!("Pattern.compile({})", string(pattern)));
+            }
+            ConsumerCall::Unsubscribe => "consumer.unsubscribe();".to_string(),
+            ConsumerCall::PollUntil(goal) => {
+                let unfinished = match goal {
+                    PollGoal::Records(count) => format!("records.size() < {}", number(*count as i64)),
+                    PollGoal::Assigned => "consumer.assignment().isEmpty()".to_string(),
+                    PollGoal::CaughtUp => "!isCaughtUp()".to_string(),
+                    PollGoal::Condition(condition) => self.condition(condition, false),
+                };
+                self.poll_while(&unfinished)
+            }
+            ConsumerCall::Acknowledge(kind) => {
+                let kind = format!("{kind:?}").to_ascii_uppercase();
+                format!("consumer.acknowledge({}, AcknowledgeType.{kind});", self.scope().subject)
+            }
+            ConsumerCall::CommitSync(_) if self.is_share_consumer() => {
+                "throwIfFailed(consumer.commitSync());".to_string()
+            }
+            ConsumerCall::CommitSync(offsets) => {
+                format!("consumer.commitSync({});", self.offsets(offsets).unwrap_or_default())
+            }
+            ConsumerCall::CommitAsync(offsets) => {
+                let offsets = self.offsets(offsets);
+                let end = if offsets.is_some() && step.callbacks.is_empty() { ", null);" } else { ");" };
+                let call = format!("consumer.commitAsync({}", offsets.unwrap_or_default());
+                return self.with_callback(step, &call, "offsets", end);
+            }
+            ConsumerCall::SeekToTimestamp { partition: of, timestamp } => format!(
+                "consumer.offsetsForTimes(Map.of({}, {timestamp}L)).forEach((partition, found) -> {{\n\
+                 if (found == null) consumer.seekToEnd(List.of(partition));\n\
+                 else consumer.seek(partition, found.offset());\n}});",
+                partition(&of.topic, of.partition)
+            ),
+            ConsumerCall::SeekToCommitted => "for (var partition : consumer.assignment()) {\n\
+                 var offset = consumer.committed(Set.of(partition)).get(partition);\n\
+                 if (offset == null) consumer.seekToBeginning(List.of(partition));\n\
+                 else consumer.seek(partition, offset);\n}"
+                .to_string(),
+        };
+        self.call(step, &java);
+    }
+
+    fn subscribe(&mut self, step: &Step, topics: &str) {
+        if !On::REBALANCE.iter().any(|on| handles(step, *on)) {
+            return self.call(step, &format!("consumer.subscribe({topics});"));
+        }
+        self.guarded(step, &mut |writer| {
+            writer.show(&format!("consumer.subscribe({topics}, new ConsumerRebalanceListener() {{"));
+            for (on, event) in On::REBALANCE.into_iter().zip(["Assigned", "Revoked", "Lost"]) {
+                let method = format!("public void onPartitions{event}(Collection<TopicPartition> partitions) {{");
+                if handles(step, on) {
+                    writer.show(&method);
+                    writer.skip_if_killed();
+                    writer.actions(step, on, &writer.callback_scope());
+                    writer.show("}");
+                } else {
+                    writer.hide(&(method + "}"));
+                }
+            }
+            writer.show("});");
+        });
+    }
+
+    /// The offsets to commit, unless they are the consumer's positions.
+    pub fn offsets(&self, offsets: &Offsets) -> Option<String> {
+        let record = self.scope().subject;
+        let (partition, offset) = match offsets {
+            Offsets::Polled => return None,
+            Offsets::Record => (format!("partitionOf({record})"), format!("{record}.offset() + 1")),
+            Offsets::Explicit(of, offset) => (partition(&of.topic, of.partition), number(*offset)),
+        };
+        Some(format!("Map.of({partition}, new OffsetAndMetadata({offset}))"))
+    }
+
+    pub fn has_workers(&self) -> bool {
+        self.has(|what| matches!(what, StatementKind::Workers(_)))
+    }
+
+    pub fn workers_call(&mut self, call: &WorkersCall) {
+        match *call {
+            WorkersCall::Start { threads, by_key: false } => {
+                self.show(&format!("var workers = new WorkerPool(1, {threads}); // One queue for all threads."));
+            }
+            WorkersCall::Start { threads, by_key: true } => {
+                self.show(&format!("var workers = new WorkerPool({threads}, 1); // The key selects the thread."));
+            }
+            WorkersCall::Submit { duration, kept } => {
+                self.show(&format!("workers.submit({}.key(), () -> {{", self.scope().subject));
+                self.sleep(duration);
+                self.handle(false, kept);
+                self.show("});");
+            }
+            WorkersCall::Wait => self.show("workers.awaitIdle();"),
+        }
+    }
+
+    pub fn handle(&mut self, all: bool, kept: u32) {
+        let name = self.program.kept.get(kept as usize).map_or("", |(name, _)| name);
+        self.writes.push(name.to_string());
+        let record = if all { self.new_record() } else { self.scope().subject };
+        let for_each = |call: String| if all { format!("records.forEach({record} -> {call});") } else { call + ";" };
+        self.show(&for_each(format!("handle({record})")));
+        if self.is_read(name) {
+            self.hide(&for_each(format!("increment({})", string(name))));
+        }
+    }
+
+    fn table(&self, index: u32) -> String {
+        string(self.program.table(index))
+    }
+
+    pub fn insert(&mut self, row: &Row) {
+        let method = match row.how {
+            Insert::Always => "insert",
+            Insert::Once => "insertIfAbsent",
+            Insert::Upsert => "upsert",
+        };
+        let scope = self.scope();
+        let (key, value) = (text(&row.key, &scope), text(&row.value, &scope));
+        self.show(&format!("db.{method}({}, {key}, {value});", self.table(row.table)));
+    }
+
+    pub fn database_call(&mut self, call: &DatabaseCall) {
+        let scope = self.scope();
+        self.show(&match call {
+            DatabaseCall::Begin => "db.begin();".to_string(),
+            DatabaseCall::Commit => "db.commit();".to_string(),
+            DatabaseCall::Rollback => "db.rollback();".to_string(),
+            DatabaseCall::Delete { table, key } => format!("db.delete({}, {});", self.table(*table), text(key, &scope)),
+            DatabaseCall::Select { table } => format!("records = db.select({});", self.table(*table)),
+            DatabaseCall::SaveOffset { table } => {
+                format!("db.upsert({}, partitionOf({1}), {1}.offset() + 1);", self.table(*table), scope.subject)
+            }
+        });
+    }
+
+    pub fn seek_to_saved(&mut self, table: u32) {
+        self.show(&format!(
+            "for (var partition : partitions) {{\nString saved = db.get({}, partition);\n\
+             if (saved != null) consumer.seek(partition, Long.parseLong(saved));\n}}",
+            self.table(table)
+        ));
+    }
+}
+
+fn poll(timeout: Duration) -> String {
+    format!("consumer.poll(Duration.ofMillis({}))", milliseconds(timeout))
+}

@@ -1,0 +1,239 @@
+//! The body of `main`: creating clients, blocks, crashes and restarts.
+
+use super::condition::finished;
+use super::source::{comment, nested, string};
+use super::writer::{Writer, milliseconds, variable};
+use crate::experiment::{Client, ClientKind};
+use crate::node::Duration;
+use crate::ordered::BTreeMap;
+use crate::script::program::{Action, StatementKind, Step};
+
+const NEW_USED_PRODUCER: &str = "producer = new KafkaProducer<>(outputProps);";
+
+impl Writer<'_> {
+    pub fn main(&mut self, plugin_settings: &[String]) {
+        self.line = None;
+        self.settings("props", self.client);
+        plugin_settings.iter().for_each(|setting| self.show(setting));
+        if self.client.kind == ClientKind::Producer {
+            self.track_sends("props", &self.client.name);
+        }
+        if self.restarts_with_overrides() {
+            self.hide("var originalProps = (Properties) props.clone();");
+        }
+        self.create_client();
+        self.add(self.program.used_producer().is_none(), "");
+        let steps = &self.program.steps;
+        self.block(0, steps.len());
+        self.line = None;
+        if self.has_workers() {
+            self.hide("workers.close();");
+        }
+        let is_stopped = matches!(steps.last(), Some(Step { what: StatementKind::Close | StatementKind::Crash, .. }));
+        if !is_stopped && self.has(|what| matches!(what, StatementKind::Send(send) if !send.awaited)) {
+            self.hide("producer.flush();");
+        }
+        for name in &self.program.counters {
+            self.hide(&format!("report(\"count\", {0}, count({0}));", string(name)));
+        }
+        for name in &self.program.tables {
+            self.hide(&format!("report(\"table\", {0}, db.rows({0}));", string(name)));
+        }
+        self.signal(&finished(self.experiment, &self.client.name));
+    }
+
+    fn settings(&mut self, props: &str, client: &Client) {
+        // The default of an experiment's admin client, which may send a request to a paused node.
+        let timeout = if client.kind == ClientKind::Admin { ", \"request.timeout.ms\", \"2000\"" } else { "" };
+        self.hide(&format!(
+            "{props} = {}Props(\"client.id\", {}{timeout});",
+            variable(client.kind),
+            string(&client.name)
+        ));
+        for (key, value) in &client.config {
+            self.show(&format!("{props}.put({}, {});", string(key), string(value)));
+        }
+    }
+
+    fn create_client(&mut self) {
+        self.show(&format!("{} = {}(props);", variable(self.client.kind), constructor(self.client.kind)));
+    }
+
+    pub fn use_producer(&mut self, name: &str) {
+        match self.experiment.and_then(|experiment| experiment.client(name)) {
+            Some(producer) => self.settings("outputProps", producer),
+            None => self.hide("outputProps = producerProps();"),
+        }
+        self.track_sends("outputProps", name);
+        self.show(NEW_USED_PRODUCER);
+        self.show("");
+    }
+
+    /// The steps `start..end` of one block. `crash()` throws, and a hidden `try` block ends where the program continues.
+    fn block(&mut self, start: usize, end: usize) {
+        let steps = &self.program.steps;
+        let mut catches_crash = false;
+        let mut index = start;
+        while let Some(step) = steps.get(index).filter(|_| index < end) {
+            let last = step.what.block_end().unwrap_or(index);
+            if catches_crash && matches!(step.what, StatementKind::Restart { .. }) {
+                self.hide("} catch (Crash crash) {\n// Continues with the restart.\n}");
+                catches_crash = false;
+            }
+            if !catches_crash && self.crash_continues_in_block(index, start, end) {
+                self.hide("try {");
+                catches_crash = true;
+            }
+            self.comments_above(step.line);
+            self.translate_step(index);
+            if last > index {
+                self.block(index + 1, last);
+                self.translate_step(last);
+            }
+            index = last + 1;
+        }
+        if catches_crash {
+            self.hide("} catch (Crash crash) {");
+            self.kill();
+            self.hide("}");
+        }
+    }
+
+    fn translate_step(&mut self, index: usize) {
+        let Some(step) = self.program.steps.get(index) else { return };
+        (self.step, self.line) = (index, Some(step.line));
+        self.statement(step);
+    }
+
+    /// Whether a crash in the statement at `index` continues at a later statement of the block, or ends the program.
+    fn crash_continues_in_block(&self, index: usize, start: usize, end: usize) -> bool {
+        let what = |index: usize| self.program.steps.get(index).map(|step| &step.what);
+        let last = self.program.statement_end(index);
+        let mut crashes = (index..=last).filter(|index| matches!(what(*index), Some(StatementKind::Crash)));
+        crashes.any(|crash| self.program.restart_after(crash).map_or(start == 0, |at| last < at && at < end))
+    }
+
+    fn comments_above(&mut self, line: u32) {
+        let lines = self.program.lines.get(..line as usize).unwrap_or_default();
+        let count = lines.iter().rev().take_while(|line| line.trim_start().starts_with('#')).count();
+        for (index, text) in lines.iter().enumerate().skip(lines.len() - count) {
+            self.line = Some(index as u32);
+            self.show(&comment(text.trim_start().trim_start_matches('#')));
+        }
+    }
+
+    pub fn open_loop(&mut self, step: &Step) {
+        let depth = self.depth(StatementKind::is_loop) + 1;
+        let i = nested("i", depth);
+        let is_counted = self.counts_iterations(self.step);
+        let java = match &step.what {
+            StatementKind::Repeat { times, .. } => format!("for (int {i} = 0; {i} < {times}; {i}++) {{"),
+            endless if endless.is_endless() && is_counted => {
+                format!("for (int {i} = 0; !Thread.interrupted(); {i}++) {{")
+            }
+            endless if endless.is_endless() => "while (!Thread.interrupted()) {".to_string(),
+            StatementKind::RepeatUntil { condition, .. } => match self.condition(condition, false) {
+                unfinished if is_counted => format!("for (int {i} = 0; {unfinished}; {i}++) {{"),
+                unfinished => format!("while ({unfinished}) {{"),
+            },
+            _ => {
+                let record = self.new_record();
+                match is_counted {
+                    true => {
+                        format!("for (int {i} = 0; {i} < records.size(); {i}++) {{\nvar {record} = records.get({i});")
+                    }
+                    false => format!("for (var {record} : records) {{"),
+                }
+            }
+        };
+        self.show(&java);
+        let prints_iteration = |action: &Action| matches!(action, Action::Print(text) if text.0.contains("{i"));
+        if self.steps_of_loop(self.step).any(|step| step.callbacks.iter().any(|on| prints_iteration(&on.action))) {
+            self.show(&format!("int {} = {i}; // A callback needs a final variable.", nested("n", depth)));
+        }
+    }
+
+    /// The steps whose innermost loop starts at `head`.
+    fn steps_of_loop(&self, head: usize) -> impl Iterator<Item = &Step> {
+        let innermost = |index| self.program.blocks_around(index).rfind(|(_, head)| head.is_loop()).map(|(at, _)| at);
+        let steps = self.program.steps.iter().enumerate();
+        steps.filter(move |(index, _)| innermost(*index) == Some(head)).map(|(_, step)| step)
+    }
+
+    /// Whether the loop that starts at `head` uses `{i}`.
+    pub fn counts_iterations(&self, head: usize) -> bool {
+        let uses = |line: u32| self.program.lines.get(line as usize).is_some_and(|line| line.contains("{i"));
+        self.steps_of_loop(head).any(|step| uses(step.line) || step.callbacks.iter().any(|on| uses(on.line)))
+    }
+
+    pub fn close_block(&mut self, head: usize) {
+        match self.program.steps.get(head).map(|step| &step.what) {
+            // `} else` or `} catch` closes it.
+            _ if self.program.statement_end(head) > self.step => return,
+            Some(StatementKind::Repeat { every, .. }) if *every > Duration::ZERO => self.sleep(*every),
+            Some(StatementKind::RepeatUntil { every, .. }) if every.as_ms() > 1 => self.sleep(*every),
+            _ => {}
+        }
+        self.show("}");
+    }
+
+    pub fn restart(&mut self, overrides: &BTreeMap<String, Option<String>>, after: Duration) {
+        self.kill();
+        match after {
+            Duration::ZERO => self.show("// The application restarts."),
+            _ => self.show(&format!("Thread.sleep({}); // Then the application restarts.", milliseconds(after))),
+        }
+        if self.restarts_with_overrides() {
+            self.hide("props = (Properties) originalProps.clone();");
+        }
+        for (key, value) in overrides {
+            self.show(&match value {
+                Some(value) => format!("props.put({}, {});", string(key), string(value)),
+                None => format!("props.remove({});", string(key)),
+            });
+        }
+        self.create_client();
+        if self.program.used_producer().is_some() {
+            self.show(NEW_USED_PRODUCER);
+        }
+    }
+
+    fn restarts_with_overrides(&self) -> bool {
+        self.has(|what| matches!(what, StatementKind::Restart { config, .. } if !config.is_empty()))
+    }
+
+    /// Stops the clients as the end of their process would, and drops what the process had in memory.
+    fn kill(&mut self) {
+        if self.has_workers() {
+            self.hide("workers.abort();");
+        }
+        let producer = if self.program.used_producer().is_some() { ", producer" } else { "" };
+        match (self.is_share_consumer(), producer) {
+            (true, "") => self.hide("killShareConsumer();"),
+            (true, _) => self.hide("kill(producer);\nkillShareConsumer();"),
+            (false, _) => self.hide(&format!("kill({}{producer});", variable(self.client.kind))),
+        }
+        if self.uses_records() {
+            self.hide("records = List.of();");
+        }
+        if !self.program.tables.is_empty() {
+            self.hide("db.rollback();");
+        }
+    }
+
+    /// Starts the body of a callback: a killed process runs none.
+    pub fn skip_if_killed(&mut self) {
+        if self.has(|what| matches!(what, StatementKind::Crash | StatementKind::Restart { .. })) {
+            self.hide("if (killing) return;");
+        }
+    }
+}
+
+pub(super) fn constructor(kind: ClientKind) -> &'static str {
+    match kind {
+        ClientKind::Producer => "new KafkaProducer<>",
+        ClientKind::Consumer => "new KafkaConsumer<>",
+        ClientKind::ShareConsumer => "new KafkaShareConsumer<>",
+        ClientKind::Admin | ClientKind::Raw => "Admin.create",
+    }
+}

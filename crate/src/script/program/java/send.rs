@@ -1,0 +1,139 @@
+//! Sends and their callbacks, transactions, and `construct`.
+
+use super::control::constructor;
+use super::source::{list, nested, string};
+use super::writer::{Scope, Writer, handles, text, variable};
+use crate::experiment::ClientKind;
+use crate::ordered::BTreeMap;
+use crate::script::program::{Datum, On, SendRecord, StatementKind, Step, TransactionCall};
+
+impl Writer<'_> {
+    pub fn send(&mut self, step: &Step, send: &SendRecord) {
+        let ignores_failure = send.awaited && handles(step, On::Error);
+        let catches = ignores_failure || handles(step, On::Throw);
+        if catches {
+            self.show("try {");
+        }
+        let future =
+            if !send.awaited && self.has(|what| matches!(what, StatementKind::Await)) { "future = " } else { "" };
+        let call = format!("{future}producer.send({}", record(send, &self.scope()));
+        self.with_callback(step, &call, "metadata", if send.awaited { ").get();" } else { ");" });
+        if ignores_failure {
+            self.ignore_failure();
+        }
+        if handles(step, On::Throw) {
+            self.catch(step, On::Throw);
+        }
+        if catches {
+            self.show("}");
+        }
+    }
+
+    pub fn await_send(&mut self) {
+        let mut earlier = self.program.steps.iter().take(self.step);
+        if !earlier
+            .rfind(|step| matches!(step.what, StatementKind::Send(_)))
+            .is_some_and(|send| handles(send, On::Error))
+        {
+            return self.show("future.get();");
+        }
+        self.show("try {\nfuture.get();");
+        self.ignore_failure();
+        self.show("}");
+    }
+
+    fn ignore_failure(&mut self) {
+        self.show("} catch (ExecutionException ignored) {\n// The callback has handled the failure.");
+    }
+
+    /// Completes `call` with the step's `on ok` and `on error` lines as its last argument.
+    pub fn with_callback(&mut self, step: &Step, call: &str, result: &str, end: &str) {
+        let (ok, error) = (handles(step, On::Ok), handles(step, On::Error));
+        if !ok && !error {
+            return self.show(&format!("{call}{end}"));
+        }
+        let scope = Scope { subject: result.to_string(), ..self.callback_scope() };
+        let e = &scope.exception;
+        let comma = if call.ends_with('(') { "" } else { ", " };
+        self.show(&format!("{call}{comma}({result}, {e}) -> {{"));
+        self.skip_if_killed();
+        let condition = format!("if ({e} {} null)", if ok { "==" } else { "!=" });
+        let count = |on| step.callbacks.iter().filter(|callback| callback.on == on).count();
+        let has_braces = count(On::Ok) > 1 || count(On::Error) > 1;
+        let branches = [On::Ok, On::Error].into_iter().filter(|on| handles(step, *on));
+        for (on, head) in branches.zip([condition.as_str(), if has_braces { "} else" } else { "else" }]) {
+            if has_braces {
+                self.show(&format!("{head} {{"));
+            }
+            self.actions(step, on, &scope);
+            if let Some(action) = self.lines.last_mut().filter(|_| !has_braces) {
+                action.text = format!("{head} {}", action.text);
+            }
+        }
+        if has_braces {
+            self.show("}");
+        }
+        self.show(&format!("}}{end}"));
+    }
+
+    pub fn callback_scope(&self) -> Scope {
+        Scope {
+            iteration: nested("n", self.depth(StatementKind::is_loop)),
+            exception: self.new_exception(),
+            ..self.scope()
+        }
+    }
+
+    pub fn transaction_call(&mut self, step: &Step, call: &TransactionCall) {
+        let java = match call {
+            TransactionCall::Init => "producer.initTransactions();",
+            TransactionCall::Begin => "producer.beginTransaction();",
+            TransactionCall::SendOffsets(offsets) => {
+                let offsets = self.offsets(offsets).unwrap_or_else(|| "nextOffsets(records)".to_string());
+                &format!("producer.sendOffsetsToTransaction({offsets}, consumer.groupMetadata());")
+            }
+            TransactionCall::Commit => "producer.commitTransaction();",
+            TransactionCall::Abort => "producer.abortTransaction();",
+        };
+        self.call(step, java);
+    }
+
+    pub fn construct(&mut self, step: &Step, kind: ClientKind, config: &BTreeMap<String, Option<String>>) {
+        let pair = |(key, value): (&String, &Option<String>)| {
+            format!("{}, {}", string(key), value.as_deref().map_or_else(|| "null".to_string(), string))
+        };
+        let settings = list(&mut config.iter().map(pair));
+        self.call(step, &format!("{}({}Props({settings})).close();", constructor(kind), variable(kind)));
+    }
+}
+
+/// The shortest constructor of `ProducerRecord` that takes all given fields.
+fn record(send: &SendRecord, scope: &Scope) -> String {
+    let null = || "null".to_string();
+    let datum = |datum: &Datum| match datum.size {
+        Some(size) => format!("pad({}, {size})", text(&datum.text, scope)),
+        None => text(&datum.text, scope),
+    };
+    let has_timestamp = send.timestamp.is_some() || !send.headers.is_empty();
+    let has_partition = send.partition.is_some() || has_timestamp;
+    let mut arguments = vec![string(&send.topic)];
+    if has_partition {
+        arguments.push(send.partition.map_or_else(null, |partition| partition.to_string()));
+    }
+    if has_timestamp {
+        let step = if send.timestamp_counts { format!(" + {}", scope.iteration) } else { String::new() };
+        arguments.push(send.timestamp.map_or_else(null, |timestamp| format!("{timestamp}L{step}")));
+    }
+    if has_partition || send.key.is_some() {
+        arguments.push(send.key.as_ref().map_or_else(null, datum));
+    }
+    // Without the cast, two constructors can match.
+    arguments.push(send.value.as_ref().map_or_else(|| "(String) null".to_string(), datum));
+    if !send.headers.is_empty() {
+        let header = |(name, value): &(String, Option<Datum>)| {
+            format!("header({}, {})", string(name), value.as_ref().map_or_else(null, datum))
+        };
+        arguments.push(format!("List.of({})", list(&mut send.headers.iter().map(header))));
+    }
+    format!("new ProducerRecord<>({})", arguments.join(", "))
+}

@@ -1,0 +1,139 @@
+//! Java source text: literals, comments, indentation and line wrapping.
+
+use super::JavaLine;
+use crate::script::syntax::is_word;
+
+const COLUMNS: usize = 80;
+
+/// An earlier line break would leave too little on the first line.
+const BREAK_COLUMN_MIN: usize = 28;
+
+/// Type arguments and a lambda's parameters stay on one line.
+const UNBROKEN: [&str; 4] = ["<String, ", "<TopicPartition, ", "(metadata, ", "(offsets, "];
+
+/// One line, not yet indented.
+pub(super) struct Line {
+    pub text: String,
+    pub of: Option<u32>,
+    /// Whether the listing has it. The complete program has every line.
+    pub shown: bool,
+}
+
+pub(super) fn string(text: &str) -> String {
+    let mut literal = String::from('"');
+    for c in text.chars() {
+        match c {
+            '"' | '\\' => literal.extend(['\\', c]),
+            // Octal, because javac turns a Unicode escape into a line break before it reads the literal.
+            _ if c.is_control() => literal += &format!("\\{:03o}", c as u32),
+            _ => literal.push(c),
+        }
+    }
+    literal + "\""
+}
+
+pub(super) fn number(value: i64) -> String {
+    if i32::try_from(value).is_ok() { value.to_string() } else { format!("{value}L") }
+}
+
+/// Backslashes are doubled because javac reads Unicode escapes in comments too.
+pub(super) fn comment(text: &str) -> String {
+    format!("// {}", text.replace('\\', "\\\\").replace(char::is_control, " ").trim())
+}
+
+/// The ASCII letters and digits of a name: `by-hand` becomes `ByHand`.
+pub(super) fn pascal_case(name: &str) -> String {
+    let mut joined = String::new();
+    for part in name.split(|c: char| !c.is_ascii_alphanumeric()) {
+        let mut letters = part.chars();
+        joined.extend(letters.next().map(|first| first.to_ascii_uppercase()));
+        joined.extend(letters);
+    }
+    joined.trim_start_matches(|c: char| c.is_ascii_digit()).to_string()
+}
+
+/// `i`, `i2`, `i3`: Java does not let a local variable hide another one.
+pub(super) fn nested(name: &str, depth: usize) -> String {
+    if depth > 1 { format!("{name}{depth}") } else { name.to_string() }
+}
+
+pub(super) fn list(items: &mut dyn Iterator<Item = String>) -> String {
+    items.collect::<Vec<_>>().join(", ")
+}
+
+pub(super) fn partition(topic: &str, partition: i32) -> String {
+    format!("new TopicPartition({}, {partition})", string(topic))
+}
+
+/// The line with string literals masked and without its comment. Byte positions do not change.
+fn code(line: &str) -> String {
+    let mut code = String::new();
+    let (mut quoted, mut escaped) = (false, false);
+    for byte in line.bytes() {
+        quoted ^= byte == b'"' && !escaped;
+        escaped = quoted && byte == b'\\' && !escaped;
+        code.push(if quoted || !byte.is_ascii() { '"' } else { char::from(byte) });
+    }
+    code.truncate(code.find("//").unwrap_or(code.len()));
+    code
+}
+
+/// Adds the identifiers that `text` uses.
+pub(super) fn collect_identifiers(text: &str, found: &mut Vec<String>) {
+    for line in text.lines() {
+        for word in code(line).split(|c| !is_word(c)) {
+            if !found.iter().any(|known| known == word) {
+                found.push(word.to_string());
+            }
+        }
+    }
+}
+
+/// Indents the lines by their braces and wraps the long ones.
+pub(super) fn layout(lines: &mut dyn Iterator<Item = &Line>) -> Vec<JavaLine> {
+    let mut laid_out = Vec::new();
+    let mut depth = 0_usize;
+    for line in lines {
+        depth = depth.saturating_sub(usize::from(line.text.starts_with('}')));
+        let indent = "    ".repeat(depth);
+        let mut text = format!("{indent}{}", line.text);
+        while let Some((first, rest)) = break_position(&text).and_then(|at| text.split_at_checked(at)) {
+            laid_out.push(JavaLine { text: first.trim_end().to_string(), of: line.of });
+            text = format!("{indent}        {}", rest.trim_start());
+        }
+        laid_out.push(JavaLine { text: text.trim_end().to_string(), of: line.of });
+        depth += usize::from(code(&line.text).ends_with('{'));
+    }
+    laid_out
+}
+
+/// Where to break a long line: the last position that fits among those in the fewest parentheses.
+fn break_position(line: &str) -> Option<usize> {
+    let code = code(line);
+    if code.len() <= COLUMNS {
+        return None;
+    }
+    let start = BREAK_COLUMN_MIN.max(code.len() - code.trim_start().len() + 1);
+    let (mut depth, mut best) = (0, None);
+    for at in 0..code.len() {
+        let (before, after) = code.split_at_checked(at)?;
+        depth += i32::from(before.ends_with('(')) - i32::from(before.ends_with(')'));
+        let penalty = match after.as_bytes() {
+            [b'&' | b'|', b'&' | b'|', ..] => 0,
+            _ if before.ends_with(", ") && !UNBROKEN.iter().any(|start| before.ends_with(start)) => 0,
+            _ if after.starts_with("implements ") || (depth == 0 && before.ends_with(") ") && after != "{") => 0,
+            [b'+' | b'?' | b':', b' ', ..] if before.ends_with(' ') => 1,
+            [b'.', ..] if before.ends_with(')') && !before.ends_with("getClass()") => 1,
+            [next, ..] if before.ends_with('(') && *next != b')' => 3,
+            _ => continue,
+        };
+        let cost = 2 * depth + penalty;
+        if at > COLUMNS && best.is_some() {
+            break;
+        }
+        if at >= start && best.is_none_or(|(_, least)| cost <= least) {
+            best = Some((at, cost));
+        }
+    }
+    best.map(|(at, _)| at)
+}

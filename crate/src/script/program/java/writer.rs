@@ -1,0 +1,306 @@
+//! The state of one program's translation, and the dispatch of its statements.
+
+use super::JavaLine;
+use super::condition::field_as_text;
+use super::source::{Line, comment, layout, nested, number, partition, string};
+use crate::experiment::{Client, ClientKind, Experiment};
+use crate::node::Duration;
+use crate::script::expression::placeholder::header_name;
+use crate::script::expression::{DELIVERY_COUNT, RecordField};
+use crate::script::program::{Action, BRACE, On, Program, StatementKind, Step, Template, modulus, next_word};
+
+/// The signals and counters that a program of the experiment uses.
+pub(super) struct Peer {
+    pub client: String,
+    pub reads: Vec<String>,
+    pub writes: Vec<String>,
+}
+
+pub(super) struct Writer<'a> {
+    pub program: &'a Program,
+    pub client: &'a Client,
+    pub experiment: Option<&'a Experiment>,
+    /// Every program that has Java, this one included. Empty while they are not known.
+    pub peers: &'a [Peer],
+    /// The partitioner and the interceptors.
+    pub classes: Vec<Line>,
+    /// The body of `main`.
+    pub lines: Vec<Line>,
+    /// The type and name of each variable that holds a query's result.
+    pub results: Vec<(&'static str, String)>,
+    pub reads: Vec<String>,
+    pub writes: Vec<String>,
+    /// The index of the step being translated.
+    pub step: usize,
+    /// The program line that new lines belong to.
+    pub line: Option<u32>,
+}
+
+/// What the words in braces of a text refer to.
+pub(super) struct Scope {
+    pub iteration: String,
+    /// A record, or a record's metadata.
+    pub subject: String,
+    pub exception: String,
+}
+
+impl<'a> Writer<'a> {
+    pub fn translate(
+        program: &'a Program,
+        client: &'a Client,
+        experiment: Option<&'a Experiment>,
+        peers: &'a [Peer],
+    ) -> Writer<'a> {
+        let (classes, lines, results, reads, writes) = Default::default();
+        let mut writer =
+            Writer { program, client, experiment, peers, classes, lines, results, reads, writes, step: 0, line: None };
+        let plugin_settings = writer.plugins();
+        writer.classes = std::mem::take(&mut writer.lines);
+        writer.main(&plugin_settings);
+        writer
+    }
+
+    pub fn into_peer(self) -> Peer {
+        Peer { client: self.client.name.clone(), reads: self.reads, writes: self.writes }
+    }
+
+    pub fn listing(&self) -> Vec<JavaLine> {
+        layout(&mut self.classes.iter().chain(&self.lines).filter(|line| line.shown))
+    }
+
+    pub fn add(&mut self, shown: bool, text: &str) {
+        for text in text.split('\n') {
+            self.lines.push(Line { text: text.to_string(), of: self.line, shown });
+        }
+    }
+
+    /// Adds lines to the listing and to the complete program.
+    pub fn show(&mut self, text: &str) {
+        self.add(true, text);
+    }
+
+    /// Adds lines to the complete program only.
+    pub fn hide(&mut self, text: &str) {
+        self.add(false, text);
+    }
+
+    pub fn is_share_consumer(&self) -> bool {
+        self.client.kind == ClientKind::ShareConsumer
+    }
+
+    pub fn has(&self, matches: fn(&StatementKind) -> bool) -> bool {
+        self.program.steps.iter().any(|step| matches(&step.what))
+    }
+
+    /// The number of matching blocks around the current step.
+    pub fn depth(&self, matches: fn(&StatementKind) -> bool) -> usize {
+        self.program.blocks_around(self.step).filter(|(_, head)| matches(head)).count()
+    }
+
+    pub fn scope(&self) -> Scope {
+        let caught = nested("e", self.depth(|head| matches!(head, StatementKind::Catch { .. })));
+        Scope {
+            iteration: nested("i", self.depth(StatementKind::is_loop)),
+            subject: nested("record", self.depth(|head| matches!(head, StatementKind::ForEachRecord { .. }))),
+            exception: self.reason(&caught),
+        }
+    }
+
+    /// A name for an exception that differs from those of the `catch` blocks around the current step.
+    pub fn new_exception(&self) -> String {
+        nested("e", self.depth(|head| matches!(head, StatementKind::Catch { .. })) + 1)
+    }
+
+    /// As [`Writer::new_exception`], for a record.
+    pub fn new_record(&self) -> String {
+        nested("record", self.depth(|head| matches!(head, StatementKind::ForEachRecord { .. })) + 1)
+    }
+
+    /// An admin client's futures wrap the exception that a program prints.
+    fn reason(&self, exception: &str) -> String {
+        if self.client.kind == ClientKind::Admin { format!("unwrap({exception})") } else { exception.to_string() }
+    }
+
+    pub fn statement(&mut self, step: &Step) {
+        let scope = self.scope();
+        match &step.what {
+            StatementKind::Repeat { .. } | StatementKind::ForEachRecord { .. } | StatementKind::RepeatUntil { .. } => {
+                self.open_loop(step)
+            }
+            StatementKind::If { condition, .. } => {
+                let condition = self.condition(condition, true);
+                self.show(&format!("if ({condition}) {{"));
+            }
+            StatementKind::Else { condition: Some(condition), .. } => {
+                let condition = self.condition(condition, true);
+                self.show(&format!("}} else if ({condition}) {{"));
+            }
+            StatementKind::Else { condition: None, .. } => self.show("} else {"),
+            StatementKind::Try { .. } => self.show("try {"),
+            StatementKind::Catch { .. } => self.show(&format!("}} catch (Exception {}) {{", self.new_exception())),
+            StatementKind::End { head } => self.close_block(*head as usize),
+            StatementKind::Use { client } => self.use_producer(client),
+            StatementKind::Crash => self.show("crash(); // Stops here: no commit, no close()."),
+            StatementKind::Restart { config, after } => self.restart(config, *after),
+            StatementKind::Wait(span) => self.sleep(*span),
+            StatementKind::WaitFor { client } => self.wait_for(client),
+            StatementKind::WaitUntil(condition) => self.wait_until(condition),
+            StatementKind::Reach { label } => self.signal(label),
+            StatementKind::Print(text) => self.print(text, &scope),
+            StatementKind::PrintConfig { key } => {
+                self.show(&format!("System.out.println({} + setting({}));", string(&format!("{key} = ")), string(key)));
+            }
+            StatementKind::Construct { kind, config } => self.construct(step, *kind, config),
+            StatementKind::Send(send) => self.send(step, send),
+            StatementKind::Await => self.await_send(),
+            StatementKind::Flush => self.call(step, "producer.flush();"),
+            StatementKind::Close => {
+                let producer = if self.program.used_producer().is_some() { "producer.close();\n" } else { "" };
+                self.call(step, &format!("{producer}{}.close();", variable(self.client.kind)));
+            }
+            StatementKind::Transaction(call) => self.transaction_call(step, call),
+            StatementKind::Assign { topic, partition: index, from } => {
+                self.show(&format!("consumer.assign(List.of({}));", partition(topic, *index)));
+                self.seek(step, topic, *index, *from);
+            }
+            StatementKind::Seek { topic, partition, to } => self.seek(step, topic, *partition, *to),
+            StatementKind::Poll(timeout) => self.poll(step, *timeout),
+            StatementKind::Drain { topic } => self.drain(topic),
+            StatementKind::Consumer(call) => self.consumer_call(step, call),
+            StatementKind::Handle { all, kept } => self.handle(*all, *kept),
+            StatementKind::Workers(call) => self.workers_call(call),
+            StatementKind::Row(row) => self.insert(row),
+            StatementKind::Database(call) => self.database_call(call),
+            StatementKind::Admin(command) => self.admin_call(step, command),
+            StatementKind::Ask { question, kept } => self.ask(step, question, *kept),
+            StatementKind::Query { query, kept, until } => self.query(step, query, *kept, until.as_ref()),
+            StatementKind::ProduceRaw(_) => self.leave_out(),
+        }
+    }
+
+    /// The current program line without indentation and comment.
+    pub fn source(&self) -> &'a str {
+        let line = self.line.and_then(|line| self.program.lines.get(line as usize));
+        line.map_or("", |line| crate::script::program::parse::without_comment(line).trim_start())
+    }
+
+    pub fn leave_out(&mut self) {
+        self.show(&comment(&format!("Not possible with kafka-clients: {}", self.source())));
+    }
+
+    pub fn sleep(&mut self, span: Duration) {
+        self.show(&format!("Thread.sleep({});", milliseconds(span)));
+    }
+
+    pub fn print(&mut self, template: &Template, scope: &Scope) {
+        self.show(&format!("System.out.println({});", text(template, scope)));
+    }
+
+    /// A blocking call with its `on ok` and `on error` lines.
+    pub fn call(&mut self, step: &Step, java: &str) {
+        self.guarded(step, &mut |writer| writer.show(java));
+    }
+
+    /// As [`Writer::call`], for a call that `write` adds.
+    pub fn guarded(&mut self, step: &Step, write: &mut dyn FnMut(&mut Self)) {
+        let catches = handles(step, On::Error);
+        if catches {
+            self.show("try {");
+        }
+        write(self);
+        self.actions(step, On::Ok, &self.scope());
+        if catches {
+            self.catch(step, On::Error);
+            self.show("}");
+        }
+    }
+
+    /// A `catch` clause without its closing brace.
+    pub fn catch(&mut self, step: &Step, on: On) {
+        let class = if self.client.kind == ClientKind::Admin { "Exception" } else { "RuntimeException" };
+        let exception = self.new_exception();
+        self.show(&format!("}} catch ({class} {exception}) {{"));
+        self.actions(step, on, &Scope { exception: self.reason(&exception), ..self.scope() });
+    }
+
+    /// The statements of a step's `on` lines of one kind.
+    pub fn actions(&mut self, step: &Step, on: On, scope: &Scope) {
+        for callback in step.callbacks.iter().filter(|callback| callback.on == on) {
+            self.line = Some(callback.line);
+            match &callback.action {
+                Action::Count(counter) => {
+                    let name = self.program.counters.get(*counter as usize).map_or("", String::as_str);
+                    self.writes.push(name.to_string());
+                    self.show(&format!("increment({});", string(name)));
+                }
+                Action::Print(text) => self.print(text, scope),
+                Action::CommitSync => {
+                    self.show("try {\nconsumer.commitSync();\n} catch (KafkaException ignored) {\n}");
+                }
+                Action::SeekToSaved(table) => self.seek_to_saved(*table),
+            }
+        }
+        self.line = Some(step.line);
+    }
+}
+
+pub(super) fn handles(step: &Step, on: On) -> bool {
+    step.callbacks.iter().any(|callback| callback.on == on)
+}
+
+pub(super) fn variable(kind: ClientKind) -> &'static str {
+    match kind {
+        ClientKind::Producer => "producer",
+        ClientKind::Consumer | ClientKind::ShareConsumer => "consumer",
+        ClientKind::Admin | ClientKind::Raw => "admin",
+    }
+}
+
+/// A row of `db.select` has no delivery count.
+pub(super) fn delivery_count(record: &str) -> String {
+    format!("{record}.deliveryCount().orElse((short) 0)")
+}
+
+pub(super) fn milliseconds(span: Duration) -> String {
+    number(span.0.div_ceil(1000) as i64)
+}
+
+/// A `String` expression: `v{i}` becomes `"v" + i`.
+pub(super) fn text(template: &Template, scope: &Scope) -> String {
+    let Scope { iteration, subject, exception } = scope;
+    let mut parts = Vec::new();
+    let mut rest = template.0.as_str();
+    let mut literal = String::new();
+    while let Some((before, word, after)) = next_word(rest) {
+        literal += before;
+        rest = after;
+        if word == BRACE {
+            literal += BRACE;
+            continue;
+        }
+        let before = std::mem::take(&mut literal);
+        let header = header_name(word).map(|name| RecordField::Header(name.to_owned()));
+        let is_string = header.is_some() || ["key", "value", "topic", "class", "message", "cause"].contains(&word);
+        if !before.is_empty() || (parts.is_empty() && !is_string) {
+            parts.push(string(&before));
+        }
+        parts.push(match (word, modulus(word)) {
+            (_, Some(modulus)) => format!("{iteration} % {}", number(modulus.min(i64::MAX as u64) as i64)),
+            ("i", _) => iteration.clone(),
+            ("metadata" | "sends" | "acks" | "errors", _) => word.to_string(),
+            ("partitions", _) => "sorted(partitions)".to_string(),
+            ("partition_count", _) => "partitions.size()".to_string(),
+            (DELIVERY_COUNT, _) => delivery_count(subject),
+            ("class", _) => format!("{exception}.getClass().getSimpleName()"),
+            ("message", _) => format!("{exception}.getMessage()"),
+            ("cause", _) => format!("causeOf({exception})"),
+            _ if let Some(header) = &header => field_as_text(subject, header),
+            _ => format!("{subject}.{word}()"),
+        });
+    }
+    literal += rest;
+    if !literal.is_empty() || parts.is_empty() {
+        parts.push(string(&literal));
+    }
+    parts.join(" + ")
+}

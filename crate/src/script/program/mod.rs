@@ -1,0 +1,379 @@
+//! Client programs: their compiled form, their parser, and their translation to Java.
+//!
+//! `docs/experiments.md` has the grammar. The enums here gain variants as it grows.
+
+use serde::{Deserialize, Serialize};
+
+use crate::client::{ConsumerInterceptor, ConsumerPlugins, Partitioner, ProducerInterceptor, ProducerPlugins};
+use crate::experiment::ClientKind;
+use crate::node::{AdminCommand, ConsumerRecord, Duration, RawField};
+use crate::ordered::BTreeMap;
+use crate::script::expression::Expr;
+use crate::script::expression::placeholder::record_field;
+use crate::script::question::{QueryKind, Question};
+
+mod blocks;
+mod java;
+mod parse;
+pub mod plugins;
+mod statement;
+
+pub use java::{JavaLine, JavaListing};
+pub use parse::{Announced, parse};
+pub(crate) use parse::{Parsed, STATEMENTS, parse_all};
+use plugins::{Interceptor, PartitionerRules};
+pub use statement::{ConsumerCall, DatabaseCall, Offsets, PollGoal, Query, TransactionCall, WorkersCall};
+pub(crate) use statement::{POLL_UNTIL_TIMEOUT, QUERY_INTERVAL};
+
+#[doc(hidden)]
+pub use self::StatementKind as What;
+
+/// A client's program: its lines as the reader sees them, and what they do.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct Program {
+    /// Whose program it is.
+    pub client: String,
+    pub lines: Vec<String>,
+    pub steps: Vec<Step>,
+    /// The counters that callbacks increment, in order of first use.
+    pub counters: Vec<String>,
+    /// The names that store responses to raw requests, in order of first use.
+    pub answers: Vec<String>,
+    /// The names that store the results of queries and of `handle`, in order of first use.
+    pub kept: Vec<(String, QueryKind)>,
+    /// The tables of the toy database, in order of first use.
+    pub tables: Vec<String>,
+    /// The plugins that the program defines for its client.
+    pub partitioner: Option<PartitionerRules>,
+    pub interceptors: Vec<Interceptor>,
+}
+
+impl Program {
+    /// The producer that a consumer's program names with `use`.
+    pub fn used_producer(&self) -> Option<&str> {
+        match &self.steps.first()?.what {
+            StatementKind::Use { client } => Some(client),
+            _ => None,
+        }
+    }
+
+    /// Whether it processes records, itself or in its workers.
+    pub(crate) fn handles_records(&self) -> bool {
+        self.kept.iter().any(|(_, kind)| *kind == QueryKind::Records)
+    }
+
+    pub(crate) fn table(&self, index: u32) -> &str {
+        self.tables.get(index as usize).map_or("", String::as_str)
+    }
+
+    pub fn producer_plugins(&self) -> ProducerPlugins {
+        let interceptor = |one: &Interceptor| Box::new(one.clone()) as Box<dyn ProducerInterceptor>;
+        ProducerPlugins {
+            partitioner: self.partitioner.as_ref().map(Partitioner::boxed),
+            interceptors: self.interceptors.iter().map(interceptor).collect(),
+        }
+    }
+
+    pub fn consumer_plugins(&self) -> ConsumerPlugins {
+        let interceptor = |one: &Interceptor| Box::new(one.clone()) as Box<dyn ConsumerInterceptor>;
+        ConsumerPlugins { interceptors: self.interceptors.iter().map(interceptor).collect() }
+    }
+}
+
+/// One statement. A block is one step at its head and one at its end.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Step {
+    /// Index into [`Program::lines`].
+    pub line: u32,
+    pub what: StatementKind,
+    /// The `on` lines below it.
+    pub callbacks: Vec<Callback>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum StatementKind {
+    /// `end` is the index of the [`StatementKind::End`] that belongs to it.
+    Repeat {
+        times: u64,
+        every: Duration,
+        end: u32,
+    },
+    /// As [`StatementKind::Repeat`], once for each record of the last poll, drain or select.
+    ForEachRecord {
+        end: u32,
+    },
+    /// `head` is the index of the first step of its block.
+    End {
+        head: u32,
+    },
+    Send(SendRecord),
+    /// Waits for the callback of the last send.
+    Await,
+    Print(Template),
+    /// Prints one of the client's own settings.
+    PrintConfig {
+        key: String,
+    },
+    /// Creates a client with these settings and closes it. A key without a value is not set.
+    Construct {
+        kind: ClientKind,
+        config: BTreeMap<String, Option<String>>,
+    },
+    Flush,
+    Close,
+    Wait(Duration),
+    WaitFor {
+        client: String,
+    },
+    WaitUntil(Expr),
+    /// Marks a label as reached, for the conditions of other programs and of faults.
+    Reach {
+        label: String,
+    },
+    Assign {
+        topic: String,
+        partition: i32,
+        from: StartAt,
+    },
+    Seek {
+        topic: String,
+        partition: i32,
+        to: StartAt,
+    },
+    Poll(Duration),
+    Drain {
+        topic: String,
+    },
+    ProduceRaw(RawSend),
+    Row(Row),
+    Ask {
+        question: Question,
+        /// Index into [`Program::kept`].
+        kept: u32,
+    },
+    /// Its topics do not have the run's suffix.
+    Admin(AdminCommand),
+    RepeatUntil {
+        condition: Expr,
+        every: Duration,
+        end: u32,
+    },
+    If {
+        condition: Expr,
+        end: u32,
+    },
+    /// The step after `end` is a [`StatementKind::Catch`].
+    Try {
+        end: u32,
+    },
+    Catch {
+        end: u32,
+    },
+    /// Names the producer that receives this program's sends and transaction calls.
+    Use {
+        client: String,
+    },
+    Crash,
+    /// A key without a value is removed from the client's config.
+    Restart {
+        config: BTreeMap<String, Option<String>>,
+        after: Duration,
+    },
+    Consumer(ConsumerCall),
+    Transaction(TransactionCall),
+    Database(DatabaseCall),
+    /// Processes the current record, or `all` records. `kept` is an index into [`Program::kept`].
+    Handle {
+        all: bool,
+        kept: u32,
+    },
+    Query {
+        query: Query,
+        kept: u32,
+        until: Option<Expr>,
+    },
+    /// `else`, or with a condition `else if`. It follows the end of an `If` or of another `Else`.
+    Else {
+        condition: Option<Expr>,
+        end: u32,
+    },
+    Workers(WorkersCall),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SendRecord {
+    pub topic: String,
+    pub key: Option<Datum>,
+    pub value: Option<Datum>,
+    /// Not validated: the partition may not exist.
+    pub partition: Option<i32>,
+    /// Milliseconds since the epoch.
+    pub timestamp: Option<i64>,
+    /// Whether the loop's iteration is added to the timestamp: `timestamp 5 + {i}`.
+    pub timestamp_counts: bool,
+    pub headers: Vec<(String, Option<Datum>)>,
+    /// Whether the program waits for the callback.
+    pub awaited: bool,
+}
+
+/// A key, value or header.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Datum {
+    pub text: Template,
+    /// The size in bytes to pad it to, with dots.
+    pub size: Option<u32>,
+}
+
+impl Datum {
+    /// Pads `text` to the size.
+    pub fn padded(&self, mut text: String) -> String {
+        let size = self.size.map_or(0, |size| size as usize);
+        text.push_str(&".".repeat(size.saturating_sub(text.len())));
+        text
+    }
+}
+
+/// An `on` line.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Callback {
+    pub on: On,
+    pub action: Action,
+    pub line: u32,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum On {
+    Ok,
+    Error,
+    /// `send()` itself threw.
+    Throw,
+    Assigned,
+    Revoked,
+    Lost,
+}
+
+impl On {
+    /// The methods of a rebalance listener.
+    pub(crate) const REBALANCE: [On; 3] = [On::Assigned, On::Revoked, On::Lost];
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Action {
+    /// Index into [`Program::counters`].
+    Count(u32),
+    Print(Template),
+    /// Only in a rebalance listener.
+    CommitSync,
+    /// Only in `on assigned`: seeks to the offsets saved in this table of [`Program::tables`].
+    SeekToSaved(u32),
+}
+
+/// A raw client's request.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RawSend {
+    /// A topic of the experiment.
+    pub topic: String,
+    pub partition: i32,
+    /// A topic name to send instead of `topic`. It need not exist.
+    pub instead: Option<String>,
+    pub fields: Vec<(RawField, Number)>,
+    /// Index into [`Program::answers`].
+    pub answer: Option<u32>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Number {
+    Is(i64),
+    /// `{i}`.
+    Turn,
+}
+
+/// A statement of the toy database.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Row {
+    pub how: Insert,
+    /// Index into [`Program::tables`].
+    pub table: u32,
+    pub key: Template,
+    pub value: Template,
+}
+
+/// What an insert does if its key already exists.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Insert {
+    /// Adds a second row: the table has no unique key.
+    Always,
+    /// Keeps the existing row.
+    Once,
+    /// Replaces the existing row.
+    Upsert,
+}
+
+/// A string with placeholders: `{i}` is the iteration of the innermost loop, from 0, `{i % 10}` its remainder, and other
+/// words are fields of the current record or callback. A literal `{` is stored as `{{}`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Template(pub String);
+
+/// The placeholder that stands for a literal `{`.
+const BRACE: &str = "{";
+
+/// The placeholders for a record's fields.
+const RECORD: [&str; 5] = ["key", "value", "offset", "partition", "topic"];
+
+impl Template {
+    /// Replaces the placeholders. Their values are not expanded again.
+    pub fn fill(&self, iteration: u64, words: &[(&str, String)]) -> String {
+        self.fill_with(iteration, words, None)
+    }
+
+    /// As [`Template::fill`], also with the fields of a record and its delivery count.
+    pub(crate) fn fill_with(
+        &self,
+        iteration: u64,
+        words: &[(&str, String)],
+        record: Option<(&ConsumerRecord, i16)>,
+    ) -> String {
+        let mut filled = String::new();
+        let mut rest = self.0.as_str();
+        while let Some((before, word, after)) = next_word(rest) {
+            filled += before;
+            match words.iter().find(|(name, _)| *name == word) {
+                Some((_, value)) => filled += value,
+                None if word == BRACE => filled += BRACE,
+                None if let Some((record, delivery_count)) = record
+                    && let Some(field) = record_field(word) =>
+                {
+                    filled.extend(field.of(record, delivery_count).map(|value| value.to_string()));
+                }
+                None => filled += &modulus(word).map_or(iteration, |modulus| iteration % modulus).to_string(),
+            }
+            rest = after;
+        }
+        filled + rest
+    }
+
+    /// As [`Template::fill`], with a record's fields. A null key, value or header is empty.
+    pub fn fill_for(&self, iteration: u64, record: &ConsumerRecord) -> String {
+        self.fill_with(iteration, &[], Some((record, 0)))
+    }
+}
+
+/// The 10 of `i % 10`.
+fn modulus(word: &str) -> Option<u64> {
+    word.strip_prefix("i % ")?.parse().ok().filter(|modulus| *modulus > 0)
+}
+
+/// The text before the next `{word}`, the word, and the text after it.
+fn next_word(text: &str) -> Option<(&str, &str, &str)> {
+    let (before, rest) = text.split_once('{')?;
+    let (word, after) = rest.split_once('}')?;
+    Some((before, word, after))
+}
+
+/// Where a consumer starts in a partition.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum StartAt {
+    Beginning,
+    End,
+    Offset(i64),
+}

@@ -1,0 +1,440 @@
+//! Parses a program, line by line. An error in one line does not hide the errors in the others.
+
+use super::{ConsumerCall, On, Program, StatementKind, Step};
+use crate::experiment::ClientKind;
+use crate::node::Duration;
+use crate::pasted::half_width;
+use crate::script::Names;
+use crate::script::syntax::{
+    Cursor, DURATION, SyntaxError, did_you_mean, excerpt, is_identifier, is_name, is_word, outside_strings,
+};
+
+mod admin;
+mod announced;
+mod callback;
+mod consumer;
+mod control;
+mod plugins;
+mod query;
+mod raw;
+mod record;
+mod rows;
+mod share;
+mod template;
+mod workers;
+
+pub use announced::Announced;
+use plugins::Plugin;
+
+type Read<T> = Result<T, SyntaxError>;
+
+/// What a line can begin with.
+pub(crate) const STATEMENTS: &[&str] = &[
+    "repeat",
+    "send",
+    "await",
+    "print",
+    "construct",
+    "flush",
+    "close",
+    "wait",
+    "assign",
+    "seek",
+    "poll",
+    "drain",
+    "for each record",
+    "db",
+    "produce_raw",
+    "reach",
+    "create_topic",
+    "alter_config",
+    "elect",
+    "delete_records",
+    "reassign",
+    "delete_topic",
+    "create_partitions",
+    "subscribe",
+    "unsubscribe",
+    "handle",
+    "acknowledge",
+    "workers",
+    "commit_sync",
+    "commit_async",
+    "seek_to_committed",
+    "init_transactions",
+    "begin_transaction",
+    "send_offsets",
+    "commit_transaction",
+    "abort_transaction",
+    "use",
+    "if",
+    "else",
+    "try",
+    "catch",
+    "crash",
+    "restart",
+    "on ok",
+    "on error",
+    "on throw",
+    "on assigned",
+    "on revoked",
+    "on lost",
+    "partitioner",
+    "interceptor",
+];
+
+/// Parsing stops after this many errors: the text is probably not a program.
+const ERRORS_MAX: usize = 20;
+
+/// How deep blocks may nest.
+const DEPTH_MAX: usize = 32;
+
+/// Parses the program of `client`, and returns its first error.
+pub fn parse(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> Result<Program, SyntaxError> {
+    let Parsed { program, errors, .. } = parse_all(client, kind, text, names);
+    errors.into_iter().next().map_or(Ok(program), Err)
+}
+
+pub(crate) struct Parsed {
+    /// If there are errors, it must not be run, but it still declares its names.
+    pub program: Program,
+    pub errors: Vec<SyntaxError>,
+    pub warnings: Vec<SyntaxError>,
+}
+
+/// As [`parse`], with all errors.
+pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> Parsed {
+    let mut parser = Parser {
+        names,
+        kind,
+        plugin: None,
+        program: Program { client: client.to_string(), ..Program::default() },
+        open: Vec::new(),
+        last: None,
+        indents: Vec::new(),
+        invalid_at: None,
+        errors: Vec::new(),
+    };
+    let mut warnings = Vec::new();
+    for (number, line) in (1..).zip(text.lines().map(str::trim_end)) {
+        let mut cursor = Cursor::new(number, without_comment(line));
+        match parser.line(line, &mut cursor) {
+            Ok(()) => warnings.append(&mut cursor.warnings),
+            Err(error) => parser.errors.push(error),
+        }
+        if parser.errors.len() >= ERRORS_MAX {
+            break;
+        }
+    }
+    // An invalid line may be the one that these checks miss.
+    if parser.errors.is_empty() {
+        parser.close_blocks(0);
+        let errors = [parser.check_partitioner(), parser.check_block_order()];
+        parser.errors.extend(errors.into_iter().filter_map(Result::err));
+    }
+    if parser.program.steps.is_empty() && parser.errors.is_empty() {
+        let message = "a program needs at least one statement".to_string();
+        parser.errors.push(SyntaxError { line: 1, column: 1, message });
+    }
+    Parsed { program: parser.program, errors: parser.errors, warnings }
+}
+
+struct Parser<'a> {
+    names: &'a Names<'a>,
+    kind: ClientKind,
+    /// The block of a partitioner or interceptor that the line before belongs to.
+    plugin: Option<Plugin>,
+    program: Program,
+    /// The steps of the blocks that are open, outermost first; a line's depth is how many there are.
+    open: Vec<u32>,
+    /// Depth and step of the line before, for `on ok`, which belongs to a send.
+    last: Option<(usize, u32)>,
+    /// The leading whitespace of each level of indentation, up to that of the previous line.
+    indents: Vec<String>,
+    /// The depth of the previous statement, if it was invalid. Its `on` lines are skipped.
+    invalid_at: Option<usize>,
+    errors: Vec<SyntaxError>,
+}
+
+impl Parser<'_> {
+    /// The cursor is at the start of `text`, and ends before its comment.
+    fn line(&mut self, text: &str, cursor: &mut Cursor<'_>) -> Result<(), SyntaxError> {
+        let (index, code) = (self.program.lines.len() as u32, cursor.rest());
+        self.program.lines.push(text.to_string());
+        if cursor.is_at_end() {
+            return Ok(());
+        }
+        let Some(depth) = self.depth_of(&code[..cursor.place()]) else {
+            return Err(cursor.error("this indentation matches no enclosing line: use the same spaces or tabs"));
+        };
+        if self.plugin(cursor, index, depth)? {
+            return expect_end(cursor);
+        }
+        if cursor.clone().take_word("on") && cursor.rest()[2..].starts_with(char::is_whitespace) {
+            let is_skipped = self.invalid_at.is_some_and(|statement| depth > statement);
+            return if is_skipped { Ok(()) } else { self.callback(cursor, index, depth) };
+        }
+        if depth > self.open.len() {
+            return Err(cursor.error("unexpected indentation: a block starts with a line that ends in `:`"));
+        }
+        self.close_blocks(depth);
+        let step = self.program.steps.len() as u32;
+        let parsed = match depth > DEPTH_MAX {
+            true => Err(cursor.error(format!("blocks can be nested at most {DEPTH_MAX} levels deep"))),
+            false => self.statement(cursor).and_then(|what| expect_end(cursor).map(|()| what)),
+        };
+        self.invalid_at = parsed.is_err().then_some(depth);
+        let (what, result) = match parsed {
+            Ok(what) => (what, Ok(())),
+            Err(error) => (placeholder_for(code), Err(error)),
+        };
+        if what.block_end().is_some() {
+            self.open.push(step);
+        }
+        self.program.steps.push(Step { line: index, what, callbacks: Vec::new() });
+        self.last = Some((depth, step));
+        result
+    }
+
+    /// The level of a line with this leading whitespace. The first line is at level 0, however it is indented.
+    fn depth_of(&mut self, indent: &str) -> Option<usize> {
+        match self.indents.iter().position(|known| known == indent) {
+            Some(depth) => self.indents.truncate(depth + 1),
+            None if self.indents.last().is_none_or(|outer| indent.starts_with(outer.as_str())) => {
+                self.indents.push(indent.to_string());
+            }
+            None => return None,
+        }
+        Some(self.indents.len() - 1)
+    }
+
+    /// Ends the blocks that a line at this depth is no longer in.
+    fn close_blocks(&mut self, depth: usize) {
+        while self.open.len() > depth {
+            let Some(head) = self.open.pop() else { break };
+            let end = self.program.steps.len() as u32;
+            let Some(Step { line, what, .. }) = self.program.steps.get_mut(head as usize) else { continue };
+            if head + 1 == end && self.invalid_at.is_none() {
+                let message = "this block needs at least one indented line below it".to_string();
+                self.errors.push(SyntaxError { line: *line + 1, column: 1, message });
+            }
+            what.set_block_end(end);
+            let line = *line;
+            self.program.steps.push(Step { line, what: StatementKind::End { head }, callbacks: Vec::new() });
+        }
+    }
+
+    fn statement(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
+        let place = cursor.place();
+        let word = cursor.run(is_identifier);
+        if !word.is_empty() && cursor.take("=") {
+            return self.assignment(cursor, place, word);
+        }
+        if !word.is_empty() && cursor.clone().take("+=") {
+            let word = excerpt(word);
+            let fix = format!("to count records, write `handle as {word}` and read `{word}.count`");
+            return Err(cursor.error_at(place, format!("`+=` can only follow `on ok:` or another `on`: {fix}")));
+        }
+        self.reject_if_share(cursor, place, share::keyword_problem(word))?;
+        match word {
+            "repeat" => self.repeat(cursor),
+            "if" => Ok(StatementKind::If { condition: self.block_condition(cursor)?, end: 0 }),
+            "else" if cursor.take_word("if") => {
+                Ok(StatementKind::Else { condition: Some(self.block_condition(cursor)?), end: 0 })
+            }
+            "else" => expect(cursor, ":").map(|()| StatementKind::Else { condition: None, end: 0 }),
+            "try" => expect(cursor, ":").map(|()| StatementKind::Try { end: 0 }),
+            "catch" => expect(cursor, ":").map(|()| StatementKind::Catch { end: 0 }),
+            "use" => self.use_producer(cursor, place),
+            "crash" => Ok(StatementKind::Crash),
+            "restart" => control::restart(cursor),
+            "handle" => self.handle(cursor, place),
+            "acknowledge" => self.acknowledge(cursor, place),
+            "workers" => self.workers(cursor, place).map(StatementKind::Workers),
+            "for" => self.for_each_record(cursor),
+            "db" => self.database(cursor),
+            "produce_raw" => self.produce_raw(cursor, None),
+            "send" => self.send(cursor, false),
+            "await" if cursor.take_word("send") => self.send(cursor, true),
+            "await" if cursor.is_at_end() => match self.has_sent() {
+                true => Ok(StatementKind::Await),
+                false => Err(cursor.error_at(place, "`await` needs an earlier `send`")),
+            },
+            "await" => Err(cursor.error("only a send can be awaited: expected `send(` or the end of the line")),
+            "print" => self.print(cursor),
+            "construct" => self.construct(cursor),
+            "flush" => Ok(StatementKind::Flush),
+            "close" => Ok(StatementKind::Close),
+            "wait" => self.wait(cursor),
+            // [`Announced`] has already collected this label.
+            "reach" => Ok(StatementKind::Reach { label: self.names.label(cursor)?.to_string() }),
+            "poll" if cursor.take_word("until") => self.consumer_call(cursor, place, word),
+            "poll" => Ok(StatementKind::Poll(span(cursor)?)),
+            "assign" | "seek" => self.assign_or_seek(cursor, word),
+            "subscribe" | "unsubscribe" | "commit_sync" | "commit_async" | "seek_to_committed" => {
+                self.consumer_call(cursor, place, word)
+            }
+            "init_transactions" | "begin_transaction" | "send_offsets" | "commit_transaction" | "abort_transaction" => {
+                self.transaction_call(cursor, place, word)
+            }
+            "drain" => {
+                expect(cursor, "(")?;
+                let topic = self.names.topic(cursor)?.to_string();
+                expect(cursor, ")")?;
+                Ok(StatementKind::Drain { topic })
+            }
+            "create_topic" | "delete_topic" | "create_partitions" | "alter_config" | "elect" | "delete_records"
+            | "reassign" => self.admin(cursor, place, word).map(StatementKind::Admin),
+            "" => Err(cursor.error("expected a statement")),
+            "sleep" => Err(cursor.error_at(place, "unknown statement `sleep`: use `wait`, e.g. `wait 1 s`")),
+            "elif" | "elsif" | "elseif" => {
+                Err(cursor.error_at(place, format!("unknown statement `{word}`: use `else if`")))
+            }
+            other => {
+                let mut fix = did_you_mean(other, STATEMENTS.iter().copied());
+                if fix.is_empty() {
+                    fix = format!(": expected one of {}", STATEMENTS.join(", "));
+                }
+                Err(cursor.error_at(place, format!("unknown statement `{}`{fix}", excerpt(other))))
+            }
+        }
+    }
+
+    fn print(&self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
+        if !cursor.take_word("config") {
+            return self.text(cursor).map(StatementKind::Print);
+        }
+        match cursor.run(is_name) {
+            "" => Err(cursor.error("expected a configuration key, e.g. `linger.ms`")),
+            key => Ok(StatementKind::PrintConfig { key: key.to_string() }),
+        }
+    }
+
+    fn wait(&self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
+        if cursor.take_word("until") {
+            return self.condition(cursor, self.kind == ClientKind::Admin).map(StatementKind::WaitUntil);
+        }
+        if !cursor.take_word("for") {
+            return span(cursor).map(StatementKind::Wait);
+        }
+        let place = cursor.place();
+        let client = self.names.client(cursor)?;
+        if client == self.program.client {
+            return Err(cursor.error_at(place, "a program cannot wait for itself"));
+        }
+        Ok(StatementKind::WaitFor { client: client.to_string() })
+    }
+
+    fn require_kind(&self, kind: ClientKind, cursor: &Cursor<'_>, place: usize, word: &str) -> Result<(), SyntaxError> {
+        if self.kind == kind {
+            return Ok(());
+        }
+        let kind = kind.name();
+        Err(cursor.error_at(place, format!("`{word}` needs a client with `kind = \"{kind}\"`")))
+    }
+
+    fn require_consumer(&self, cursor: &Cursor<'_>, place: usize, word: &str) -> Result<(), SyntaxError> {
+        if self.kind.is_consumer() { Ok(()) } else { self.require_kind(ClientKind::Consumer, cursor, place, word) }
+    }
+
+    fn has_sent(&self) -> bool {
+        self.program.steps.iter().any(|step| matches!(step.what, StatementKind::Send(_) | StatementKind::Await))
+    }
+
+    /// `construct producer(acks=1, client.id="a b")`.
+    fn construct(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
+        let place = cursor.place();
+        let kind = match cursor.run(is_name) {
+            "producer" => ClientKind::Producer,
+            "consumer" => ClientKind::Consumer,
+            "share-consumer" => ClientKind::ShareConsumer,
+            "admin" => ClientKind::Admin,
+            _ => return Err(cursor.error_at(place, "expected one of producer, consumer, share-consumer, admin")),
+        };
+        Ok(StatementKind::Construct { kind, config: control::client_config(cursor)? })
+    }
+
+    /// The statement right above an `on` line, if it accepts that kind of callback.
+    fn callback_target(&mut self, on: On, depth: usize) -> Option<&mut Step> {
+        let (of, step) = self.last?;
+        let step = self.program.steps.get_mut(step as usize)?;
+        let fits = match step.what {
+            StatementKind::Consumer(ConsumerCall::Subscribe(_) | ConsumerCall::SubscribePattern(_)) => on != On::Throw,
+            _ if On::REBALANCE.contains(&on) => false,
+            StatementKind::Send(_) => true,
+            StatementKind::Construct { .. }
+            | StatementKind::Admin(_)
+            | StatementKind::Ask { .. }
+            | StatementKind::Query { .. }
+            | StatementKind::Poll(_)
+            | StatementKind::Seek { .. }
+            | StatementKind::Close
+            | StatementKind::Consumer(_)
+            | StatementKind::Transaction(_) => on != On::Throw,
+            _ => false,
+        };
+        (fits && depth == of + 1).then_some(step)
+    }
+}
+
+impl Program {
+    /// An error at the first character of a statement.
+    pub(crate) fn error_at(&self, step: &Step, message: String) -> SyntaxError {
+        Cursor::new(step.line + 1, self.lines.get(step.line as usize).map_or("", String::as_str)).error(message)
+    }
+}
+
+/// What takes the place of an invalid line, so that the lines after it are checked in the right context.
+fn placeholder_for(code: &str) -> StatementKind {
+    match Cursor::new(1, code).run(is_word) {
+        "for" => StatementKind::ForEachRecord { end: 0 },
+        "catch" => StatementKind::Catch { end: 0 },
+        word if ["repeat", "if", "else", "try"].contains(&word) || code.ends_with(|c| half_width(c) == ':') => {
+            StatementKind::Repeat { times: 1, every: Duration::ZERO, end: 0 }
+        }
+        _ => StatementKind::Await,
+    }
+}
+
+/// A comment goes from a `#` outside quotes to the end of its line.
+pub(super) fn without_comment(text: &str) -> &str {
+    let comment = outside_strings(text).find(|(_, c)| half_width(*c) == '#');
+    text[..comment.map_or(text.len(), |(at, _)| at)].trim_end()
+}
+
+/// The index of `name` in `names`. A new name is appended.
+fn index_of(names: &mut Vec<String>, name: &str) -> u32 {
+    let at = names.iter().position(|known| known == name).unwrap_or(names.len());
+    if at == names.len() {
+        names.push(name.to_string());
+    }
+    at as u32
+}
+
+fn expect(cursor: &mut Cursor<'_>, token: &str) -> Result<(), SyntaxError> {
+    if cursor.take(token) { Ok(()) } else { Err(cursor.error(format!("expected `{token}`"))) }
+}
+
+/// One or more items with commas between them.
+fn separated<T>(cursor: &mut Cursor<'_>, item: impl Fn(&mut Cursor<'_>) -> Read<T>) -> Read<Vec<T>> {
+    let mut items = vec![item(cursor)?];
+    while cursor.take(",") {
+        items.push(item(cursor)?);
+    }
+    Ok(items)
+}
+
+fn expect_end(cursor: &mut Cursor<'_>) -> Result<(), SyntaxError> {
+    if cursor.is_at_end() {
+        return Ok(());
+    }
+    let place = cursor.place();
+    Err(cursor.error_at(place, format!("unexpected `{}`: expected the end of the line", excerpt(cursor.rest()))))
+}
+
+fn span(cursor: &mut Cursor<'_>) -> Result<Duration, SyntaxError> {
+    cursor.duration().ok_or_else(|| cursor.error(format!("expected {DURATION}")))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,119 @@
+//! Parses the statements with which an admin client changes the cluster, such as `elect(t-0, unclean)`.
+
+use super::{Parser, Read, expect, query, separated};
+use crate::experiment::ClientKind;
+use crate::node::{AdminCommand, ConfigResource, NewTopic};
+use crate::script::syntax::{Cursor, is_bare, is_name, is_word};
+
+/// A key and its value; `None` deletes the key.
+type Change = (String, Option<String>);
+
+impl Parser<'_> {
+    pub(super) fn admin(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<AdminCommand> {
+        self.require_kind(ClientKind::Admin, cursor, place, word)?;
+        expect(cursor, "(")?;
+        let command = match word {
+            "create_topic" => AdminCommand::CreateTopics { topics: vec![new_topic(cursor)?] },
+            "delete_topic" => AdminCommand::DeleteTopics { topics: vec![self.names.topic(cursor)?.to_string()] },
+            "create_partitions" => {
+                let topic = self.names.topic(cursor)?.to_string();
+                expect(cursor, ",")?;
+                AdminCommand::CreatePartitions { topic, total: number(cursor)? }
+            }
+            "alter_config" => {
+                let resource = self.config_resource(cursor)?;
+                expect(cursor, ",")?;
+                AdminCommand::AlterConfigs { resource, changes: separated(cursor, change)? }
+            }
+            _ => {
+                let partition = self.names.partition(cursor)?;
+                expect(cursor, ",")?;
+                let place = cursor.place();
+                match word {
+                    "elect" => {
+                        let unclean = match cursor.run(is_word) {
+                            "preferred" => false,
+                            "unclean" => true,
+                            _ => return Err(cursor.error_at(place, "expected `preferred` or `unclean`")),
+                        };
+                        AdminCommand::ElectLeaders { partition, unclean }
+                    }
+                    "reassign" => AdminCommand::Reassign { partition, replicas: nodes(cursor)? },
+                    _ => {
+                        let offset = cursor.run(is_word).parse();
+                        let offset = offset.map_err(|_| cursor.error_at(place, "expected the first offset to keep"))?;
+                        AdminCommand::DeleteRecords { partition, offset }
+                    }
+                }
+            }
+        };
+        expect(cursor, ")")?;
+        Ok(command)
+    }
+
+    /// `node 1`, `group billing`, or a topic, which may be named `group`.
+    fn config_resource(&self, cursor: &mut Cursor<'_>) -> Read<ConfigResource> {
+        let mut ahead = cursor.clone();
+        if ahead.run(is_bare) == "group" && !ahead.take(",") {
+            *cursor = ahead;
+            return query::id(cursor).map(ConfigResource::Group);
+        }
+        Ok(match cursor.take_word("node") {
+            true => ConfigResource::Broker(self.names.node(cursor)?),
+            false => ConfigResource::Topic(self.names.topic(cursor)?.to_string()),
+        })
+    }
+}
+
+/// `t, partitions 2, replication_factor 3, min.insync.replicas=2`.
+fn new_topic(cursor: &mut Cursor<'_>) -> Read<NewTopic> {
+    let place = cursor.place();
+    let name = cursor.constant_or_word()?;
+    if name.is_empty() {
+        return Err(cursor.error_at(place, "expected the new topic's name"));
+    }
+    let mut topic = NewTopic { name, partitions: 1, replication_factor: 1, ..NewTopic::default() };
+    while cursor.take(",") {
+        if cursor.take_word("partitions") {
+            topic.partitions = number(cursor)?;
+        } else if cursor.take_word("replication_factor") {
+            topic.replication_factor = number(cursor)?;
+        } else if cursor.take_word("assignment") {
+            expect(cursor, "[")?;
+            topic.assignment.extend(separated(cursor, nodes)?);
+            expect(cursor, "]")?;
+        } else {
+            let place = cursor.place();
+            let (key, value) = change(cursor)?;
+            let value = value.ok_or_else(|| cursor.error_at(place, "a setting of a new topic cannot be null"))?;
+            topic.configs.push((key, value));
+        }
+    }
+    Ok(topic)
+}
+
+/// `[1, 2]`.
+fn nodes(cursor: &mut Cursor<'_>) -> Read<Vec<i32>> {
+    expect(cursor, "[")?;
+    let nodes = separated(cursor, number::<i32>)?;
+    expect(cursor, "]")?;
+    Ok(nodes)
+}
+
+pub(super) fn number<N: std::str::FromStr>(cursor: &mut Cursor<'_>) -> Read<N> {
+    let place = cursor.place();
+    cursor.run(is_word).parse().map_err(|_| cursor.error_at(place, "expected a whole number"))
+}
+
+/// `retention.ms=1000`, `cleanup.policy="compact,delete"`, `retention.ms=null`.
+pub(super) fn change(cursor: &mut Cursor<'_>) -> Read<Change> {
+    let place = cursor.place();
+    let key = cursor.run(is_name).to_string();
+    if key.is_empty() || !cursor.take("=") {
+        return Err(cursor.error_at(place, "expected a key and its value, e.g. `acks=1`"));
+    }
+    let value = cursor
+        .constant()?
+        .or_else(|| Some(cursor.run(|c| is_bare(c) || c == ':').to_string()).filter(|value| value != "null"));
+    Ok((key, value))
+}

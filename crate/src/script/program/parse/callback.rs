@@ -1,0 +1,77 @@
+//! Parses the `on` lines below a statement: its callbacks, exception handlers and rebalance listener.
+
+use super::{Parser, expect, expect_end, index_of, share};
+use crate::script::expression::placeholder::EXCEPTION;
+use crate::script::program::{Action, Callback, On, StatementKind};
+use crate::script::syntax::{Cursor, SyntaxError, is_identifier, is_word};
+
+/// The placeholders of a successful send.
+const METADATA: [&str; 5] = ["topic", "partition", "offset", "timestamp", "metadata"];
+
+impl Parser<'_> {
+    pub(super) fn callback(&mut self, cursor: &mut Cursor<'_>, line: u32, depth: usize) -> Result<(), SyntaxError> {
+        let place = cursor.place();
+        cursor.take("on");
+        let on = match cursor.run(is_word) {
+            "ok" => On::Ok,
+            "error" => On::Error,
+            "throw" => On::Throw,
+            "assigned" => On::Assigned,
+            "revoked" => On::Revoked,
+            "lost" => On::Lost,
+            _ => {
+                return Err(
+                    cursor.error_at(place, "expected `on` and one of ok, error, throw, assigned, revoked, lost")
+                );
+            }
+        };
+        expect(cursor, ":")?;
+        let Some(step) = self.callback_target(on, depth) else {
+            let of = match on {
+                On::Throw => "a send",
+                On::Ok | On::Error => "a client call that can fail",
+                On::Assigned | On::Revoked | On::Lost => "`subscribe`",
+            };
+            return Err(cursor.error_at(place, format!("this line must be indented directly below {of}")));
+        };
+        let words: &[&str] = match (on, &step.what) {
+            (On::Ok, StatementKind::Send(_)) => &METADATA,
+            (On::Ok, _) => &[],
+            (On::Assigned | On::Revoked | On::Lost, _) => &["partitions", "partition_count"],
+            _ => &EXCEPTION,
+        };
+        let problem = share::callback_problem(on, &step.what);
+        self.reject_if_share(cursor, place, problem)?;
+        let action = match cursor.take_word("print") {
+            true => Action::Print(self.text_with(cursor, words)?),
+            false if On::REBALANCE.contains(&on) && cursor.take_word("commit_sync") => Action::CommitSync,
+            false if on == On::Assigned && cursor.take("db.seek") => {
+                let table = self.table(cursor)?;
+                expect(cursor, ")")?;
+                Action::SeekToSaved(table)
+            }
+            false => Action::Count(self.counter(cursor)?),
+        };
+        expect_end(cursor)?;
+        if let Some(step) = self.callback_target(on, depth) {
+            step.callbacks.push(Callback { on, action, line });
+        }
+        Ok(())
+    }
+
+    /// `name += 1`.
+    fn counter(&mut self, cursor: &mut Cursor<'_>) -> Result<u32, SyntaxError> {
+        let place = cursor.place();
+        let name = cursor.run(is_identifier);
+        if name.is_empty() {
+            return Err(cursor.error_at(place, "expected a counter such as `successes += 1`, or `print \"…\"`"));
+        }
+        if crate::script::expression::is_measured(name) {
+            let message = format!("`{name}` is a built-in measure: give the counter another name, e.g. `{name}_count`");
+            return Err(cursor.error_at(place, message));
+        }
+        expect(cursor, "+=")?;
+        expect(cursor, "1")?;
+        Ok(index_of(&mut self.program.counters, name))
+    }
+}

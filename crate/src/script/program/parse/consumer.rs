@@ -1,0 +1,138 @@
+//! Parses the statements of consumers and transactional producers.
+
+use super::{Parser, Read, admin, expect, separated, share};
+use crate::experiment::ClientKind;
+use crate::node::TopicPartition;
+use crate::script::QueryKind;
+use crate::script::program::{ConsumerCall, Offsets, PollGoal, StartAt, StatementKind, TransactionCall};
+use crate::script::syntax::{Cursor, is_identifier, is_name, is_word};
+
+/// The result that counts processed records, unless `handle as` names another.
+pub(super) const HANDLED: &str = "handled";
+
+impl Parser<'_> {
+    pub(super) fn consumer_call(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<StatementKind> {
+        self.require_consumer(cursor, place, word)?;
+        let call = match word {
+            "subscribe" => self.subscription(cursor)?,
+            "unsubscribe" => ConsumerCall::Unsubscribe,
+            "poll" => ConsumerCall::PollUntil(self.poll_goal(cursor)?),
+            "commit_sync" => ConsumerCall::CommitSync(self.offsets(cursor)?),
+            "commit_async" => ConsumerCall::CommitAsync(self.offsets(cursor)?),
+            _ => ConsumerCall::SeekToCommitted,
+        };
+        self.reject_if_share(cursor, place, share::call_problem(&call))?;
+        Ok(StatementKind::Consumer(call))
+    }
+
+    fn subscription(&self, cursor: &mut Cursor<'_>) -> Read<ConsumerCall> {
+        expect(cursor, "(")?;
+        let mut ahead = cursor.clone();
+        let call = if ahead.take_word("pattern")
+            && let Some(pattern) = ahead.raw_string()?
+        {
+            *cursor = ahead;
+            // A regular expression has its own escapes.
+            ConsumerCall::SubscribePattern(pattern.text.to_string())
+        } else {
+            ConsumerCall::Subscribe(separated(cursor, |cursor| self.names.topic(cursor).map(str::to_string))?)
+        };
+        expect(cursor, ")")?;
+        Ok(call)
+    }
+
+    fn poll_goal(&self, cursor: &mut Cursor<'_>) -> Read<PollGoal> {
+        let goal = match cursor.rest().split_whitespace().collect::<Vec<_>>()[..] {
+            [] => return Err(cursor.error("expected `5 records`, `assigned`, `caught up` or a condition")),
+            ["assigned"] => PollGoal::Assigned,
+            ["caught", "up"] => PollGoal::CaughtUp,
+            [_, "record" | "records"] => PollGoal::Records(admin::number(cursor)?),
+            _ => return self.condition(cursor, false).map(PollGoal::Condition),
+        };
+        cursor.run(|_| true);
+        Ok(goal)
+    }
+
+    /// Nothing, `(record)` or `(t-0, 3)`.
+    fn offsets(&self, cursor: &mut Cursor<'_>) -> Read<Offsets> {
+        if !cursor.take("(") || cursor.take(")") {
+            return Ok(Offsets::Polled);
+        }
+        let place = cursor.place();
+        let offsets = if cursor.clone().run(is_name) == "record" {
+            cursor.run(is_name);
+            self.require_record(cursor, place, "record")?;
+            Offsets::Record
+        } else {
+            let partition = self.names.partition(cursor)?;
+            expect(cursor, ",")?;
+            Offsets::Explicit(partition, admin::number(cursor)?)
+        };
+        expect(cursor, ")")?;
+        Ok(offsets)
+    }
+
+    /// The arguments of `assign` or `seek`.
+    pub(super) fn assign_or_seek(&self, cursor: &mut Cursor<'_>, word: &str) -> Read<StatementKind> {
+        expect(cursor, "(")?;
+        let partition = self.names.partition(cursor)?;
+        expect(cursor, ",")?;
+        let what = if word == "seek" && cursor.take_word("timestamp") {
+            StatementKind::Consumer(ConsumerCall::SeekToTimestamp { partition, timestamp: admin::number(cursor)? })
+        } else {
+            let TopicPartition { topic, partition } = partition;
+            match word {
+                "seek" => StatementKind::Seek { topic, partition, to: start_at(cursor, "beginning", "end")? },
+                _ => StatementKind::Assign { topic, partition, from: start_at(cursor, "earliest", "latest")? },
+            }
+        };
+        expect(cursor, ")")?;
+        Ok(what)
+    }
+
+    pub(super) fn handle(&mut self, cursor: &mut Cursor<'_>, place: usize) -> Read<StatementKind> {
+        let (all, name) = handle_arguments(cursor);
+        if !all && !self.is_for_each_record() {
+            let message = "`handle` needs a current record: put it below `for each record:`, or write `handle all`";
+            return Err(cursor.error_at(place, message));
+        }
+        if name.is_empty() {
+            return Err(cursor.error("expected a name, e.g. `handle as reread`"));
+        }
+        Ok(StatementKind::Handle { all, kept: self.declare_result(cursor, place, name, QueryKind::Records)? })
+    }
+
+    pub(super) fn transaction_call(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<StatementKind> {
+        let is_send_offsets = word == "send_offsets";
+        if self.program.used_producer().is_none() && (is_send_offsets || self.kind != ClientKind::Producer) {
+            let producer = if is_send_offsets { "" } else { "a producer, or " };
+            let message = format!("`{word}` is for {producer}a consumer whose program starts with `use PRODUCER`");
+            return Err(cursor.error_at(place, message));
+        }
+        Ok(StatementKind::Transaction(match word {
+            "init_transactions" => TransactionCall::Init,
+            "begin_transaction" => TransactionCall::Begin,
+            "send_offsets" => TransactionCall::SendOffsets(self.offsets(cursor)?),
+            "commit_transaction" => TransactionCall::Commit,
+            _ => TransactionCall::Abort,
+        }))
+    }
+}
+
+/// What follows `handle`: whether it says `all`, and the name of the result.
+pub(super) fn handle_arguments<'a>(cursor: &mut Cursor<'a>) -> (bool, &'a str) {
+    let all = cursor.take_word("all");
+    (all, if cursor.take_word("as") { cursor.run(is_identifier) } else { HANDLED })
+}
+
+fn start_at(cursor: &mut Cursor<'_>, beginning: &str, end: &str) -> Read<StartAt> {
+    let place = cursor.place();
+    match cursor.run(is_word) {
+        word if word == beginning => Ok(StartAt::Beginning),
+        word if word == end => Ok(StartAt::End),
+        digits => digits
+            .parse()
+            .map(StartAt::Offset)
+            .map_err(|_| cursor.error_at(place, format!("expected {beginning}, {end} or an offset"))),
+    }
+}

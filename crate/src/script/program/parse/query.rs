@@ -1,0 +1,102 @@
+//! Parses statements that store a result under a name, such as `g = group(billing)`.
+
+use super::{Parser, Read, expect};
+use crate::experiment::ClientKind;
+use crate::script::program::statement::QUERIES;
+use crate::script::program::{Query, StatementKind};
+use crate::script::suffix::INTERNAL_TOPICS;
+use crate::script::syntax::{Cursor, did_you_mean, is_name, is_word};
+use crate::script::{QueryKind, Question};
+
+/// The result type of the keyword after `name =`.
+pub(super) fn result_type(keyword: &str) -> Option<QueryKind> {
+    QueryKind::ALL.iter().chain(&QUERIES).find(|(name, _)| *name == keyword).map(|(_, asks)| *asks)
+}
+
+impl Parser<'_> {
+    /// What follows `name =`.
+    pub(super) fn assignment(&mut self, cursor: &mut Cursor<'_>, place: usize, name: &str) -> Read<StatementKind> {
+        let word_at = cursor.place();
+        let word = cursor.run(is_word);
+        if word == "produce_raw" {
+            check_result_name(cursor, place, name)?;
+            return self.produce_raw(cursor, Some(name));
+        }
+        let Some(asks) = result_type(word) else {
+            let all: Vec<&str> =
+                QueryKind::ALL.iter().chain(&QUERIES).map(|(name, _)| *name).chain(["produce_raw"]).collect();
+            let near = did_you_mean(word, all.iter().copied());
+            let message = format!("`{word}` has no result to store{near}: expected one of {}", all.join(", "));
+            return Err(cursor.error_at(word_at, message));
+        };
+        let kind = match asks {
+            QueryKind::Position | QueryKind::EndOffsets | QueryKind::GroupMetadata => ClientKind::Consumer,
+            _ => ClientKind::Admin,
+        };
+        self.require_kind(kind, cursor, word_at, word)?;
+        let kept = self.declare_result(cursor, place, name, asks)?;
+        expect(cursor, "(")?;
+        let query = match asks {
+            QueryKind::Group => Query::Group(id(cursor)?),
+            QueryKind::Transaction => Query::Transaction(id(cursor)?),
+            QueryKind::TransactionLog => Query::TransactionLog(id(cursor)?),
+            QueryKind::Markers => Query::Markers(self.names.partition(cursor)?),
+            QueryKind::Position => Query::Position(self.names.partition(cursor)?),
+            QueryKind::EndOffsets if INTERNAL_TOPICS.contains(&cursor.clone().run(is_name)) => {
+                Query::EndOffsets(id(cursor)?)
+            }
+            QueryKind::EndOffsets => Query::EndOffsets(self.names.topic(cursor)?.to_string()),
+            QueryKind::GroupMetadata => Query::GroupMetadata,
+            _ => {
+                let of = asks.is_about_a_partition().then(|| self.names.partition(cursor)).transpose()?;
+                expect(cursor, ")")?;
+                return Ok(StatementKind::Ask { question: Question { asks, of }, kept });
+            }
+        };
+        expect(cursor, ")")?;
+        let until = cursor.take_word("until").then(|| self.condition(cursor, false)).transpose()?;
+        Ok(StatementKind::Query { query, kept, until })
+    }
+
+    /// Returns the index of a result in [`super::Program::kept`], adding it on first use.
+    pub(super) fn declare_result(
+        &mut self,
+        cursor: &Cursor<'_>,
+        place: usize,
+        name: &str,
+        asks: QueryKind,
+    ) -> Read<u32> {
+        // In Java, what `handle` collects is no variable, so its name may be Chinese.
+        if asks != QueryKind::Records || name.is_ascii() {
+            check_result_name(cursor, place, name)?;
+        }
+        let results = &mut self.program.kept;
+        // Another program may overwrite a query's result, but not the records that `handle` collects.
+        let overwritten =
+            asks == QueryKind::Records && self.names.kept.iter().any(|other| other.0 == name && other.1 != asks);
+        if overwritten || results.iter().any(|other| other.0 == name && other.1 != asks) {
+            return Err(cursor.error_at(place, format!("`{name}` already stores another kind of result")));
+        }
+        let index = results.iter().position(|(known, _)| known == name).unwrap_or_else(|| {
+            results.push((name.to_string(), asks));
+            results.len() - 1
+        });
+        Ok(index as u32)
+    }
+}
+
+fn check_result_name(cursor: &Cursor<'_>, place: usize, name: &str) -> Read<()> {
+    if name.starts_with(|c: char| c.is_ascii_digit()) || name == "batch" || !name.is_ascii() {
+        return Err(cursor.error_at(
+            place,
+            format!("`{name}` cannot name a result: use ASCII letters, digits and `_`, and not `batch`"),
+        ));
+    }
+    Ok(())
+}
+
+/// A group id or transactional id, with or without quotes.
+pub(super) fn id(cursor: &mut Cursor<'_>) -> Read<String> {
+    let id = cursor.constant_or_word()?;
+    if id.is_empty() { Err(cursor.error("expected a group id or transactional id")) } else { Ok(id) }
+}

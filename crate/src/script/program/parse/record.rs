@@ -1,0 +1,105 @@
+//! `send(topic, key, value, …)`: the record and its options.
+
+use super::{Parser, expect};
+use crate::script::program::{Datum, SendRecord, StatementKind};
+use crate::script::syntax::{Cursor, SyntaxError, did_you_mean, is_bare, is_word};
+
+/// The options after the key and the value.
+const EXTRAS: [&str; 3] = ["partition", "timestamp", "header"];
+
+/// The largest padded value: eight times the default max.request.size.
+const SIZE_MAX: u32 = 8 << 20;
+
+impl Parser<'_> {
+    pub(super) fn send(&mut self, cursor: &mut Cursor<'_>, awaited: bool) -> Result<StatementKind, SyntaxError> {
+        expect(cursor, "(")?;
+        let topic = self.names.topic(cursor)?.to_string();
+        expect(cursor, ",")?;
+        let (key, value) = (None, self.datum(cursor)?);
+        let (partition, timestamp, headers) = (None, None, Vec::new());
+        let timestamp_counts = false;
+        let mut record = SendRecord { topic, key, value, partition, timestamp, timestamp_counts, headers, awaited };
+        let mut has_key = false;
+        while cursor.take(",") {
+            let mut ahead = cursor.clone();
+            let place = ahead.place();
+            let word = ahead.run(is_word);
+            // `partition` alone is a value like any other.
+            match word {
+                "partition" if is_number(&ahead) => {
+                    *cursor = ahead;
+                    record.partition = Some(number(cursor, record.partition.is_some(), place)?);
+                }
+                "timestamp" if is_number(&ahead) => {
+                    *cursor = ahead;
+                    record.timestamp = Some(number(cursor, record.timestamp.is_some(), place)?);
+                    if cursor.take("+") {
+                        let place = cursor.place();
+                        if !cursor.take("{i}") || !self.is_inside(StatementKind::is_loop) {
+                            let wanted = "expected `{i}`, inside a loop";
+                            return Err(cursor.error_at(place, wanted));
+                        }
+                        record.timestamp_counts = true;
+                    }
+                }
+                "header" if ahead.rest().starts_with(' ') => {
+                    *cursor = ahead;
+                    let name = cursor.run(is_bare).to_string();
+                    if name.is_empty() || !cursor.take("=") {
+                        return Err(cursor.error("expected a header's name and value, e.g. `trace=a-1`"));
+                    }
+                    record.headers.push((name, self.datum(cursor)?));
+                }
+                _ if has_key || record.partition.is_some() || record.timestamp.is_some() => {
+                    let near = did_you_mean(word, EXTRAS);
+                    let wanted = "expected `partition 3`, `timestamp 1700000000000` or `header name=value`";
+                    return Err(cursor.error_at(place, format!("{wanted}{near}")));
+                }
+                _ => {
+                    record.key = record.value.take();
+                    record.value = self.datum(cursor)?;
+                    has_key = true;
+                }
+            }
+        }
+        if cursor.clone().take("=") {
+            return Err(cursor.error(
+                "`send` has no named arguments: write `send(TOPIC, KEY, VALUE)`, and quote a value that contains `=`",
+            ));
+        }
+        if !cursor.take(")") {
+            return Err(cursor.error("expected `,` or `)`; a value with spaces or punctuation needs quotes"));
+        }
+        Ok(StatementKind::Send(record))
+    }
+
+    /// A key, value or header; `null` is none.
+    fn datum(&self, cursor: &mut Cursor<'_>) -> Result<Option<Datum>, SyntaxError> {
+        if cursor.clone().run(|c| is_bare(c) || c == '{') == "null" && cursor.take_word("null") {
+            return Ok(None);
+        }
+        let text = self.template(cursor)?;
+        let mut size = None;
+        if cursor.take_word("of") {
+            let place = cursor.place();
+            size = cursor.run(is_word).parse().ok().filter(|size| (1..=SIZE_MAX).contains(size));
+            if size.is_none() || !cursor.take_word("bytes") {
+                return Err(cursor.error_at(place, format!("expected a size from 1 to {SIZE_MAX}, e.g. `1000 bytes`")));
+            }
+        }
+        Ok(Some(Datum { text, size }))
+    }
+}
+
+fn is_number(cursor: &Cursor<'_>) -> bool {
+    cursor.rest().trim_start().starts_with(|c: char| c == '-' || c.is_ascii_digit())
+}
+
+fn number<N: std::str::FromStr>(cursor: &mut Cursor<'_>, is_second: bool, word_at: usize) -> Result<N, SyntaxError> {
+    if is_second {
+        return Err(cursor.error_at(word_at, "this option is given twice"));
+    }
+    let place = cursor.place();
+    let number = cursor.run(|c| c == '-' || c.is_ascii_digit()).parse();
+    number.map_err(|_| cursor.error_at(place, "expected a whole number"))
+}

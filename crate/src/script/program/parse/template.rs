@@ -1,0 +1,145 @@
+//! Parses keys, values and printed strings, and checks their placeholders.
+
+use super::{Parser, Read};
+use crate::experiment::ClientKind;
+use crate::script::expression::placeholder::{EXCEPTION, braced, header_name, is_known, placeholder, record_field};
+use crate::script::expression::{DELIVERY_COUNT, FUNCTIONS, NO_DELIVERY_COUNT};
+use crate::script::program::{BRACE, RECORD, StatementKind, Template, modulus};
+use crate::script::syntax::{Cursor, Quoted, SyntaxError, excerpt, is_bare, is_identifier};
+
+/// Among the placeholders of a line, it stands for every header.
+const HEADER: &str = "header(NAME)";
+
+impl Parser<'_> {
+    /// A word, a string or a JSON value.
+    pub(super) fn template(&self, cursor: &mut Cursor<'_>) -> Result<Template, SyntaxError> {
+        let place = cursor.place();
+        let quoted = match cursor.json()? {
+            Some(text) => Some(Quoted { text, has_escapes: false }),
+            None => cursor.raw_string()?,
+        };
+        if let Some(quoted) = quoted {
+            return self.checked(cursor, place, quoted, &self.words());
+        }
+        let text = leading_word(cursor.rest());
+        cursor.take(text);
+        if text.is_empty() {
+            return Err(cursor.error("expected a value, e.g. `v{i}`, `\"two words\"` or `null`"));
+        }
+        let template = self.checked(cursor, place, Quoted { text, has_escapes: false }, &self.words())?;
+        if template.0.contains("{{}") || text.matches('{').count() != text.matches('}').count() {
+            return Err(cursor.error_at(place, "a value with literal braces needs quotes"));
+        }
+        Ok(template)
+    }
+
+    /// The placeholders of the current line, other than `{i}`.
+    fn words(&self) -> Vec<&'static str> {
+        let record: &[&str] = if self.is_for_each_record() { &RECORD } else { &[] };
+        let exception: &[&str] =
+            if self.is_inside(|head| matches!(head, StatementKind::Catch { .. })) { &EXCEPTION } else { &[] };
+        let delivery = (self.is_for_each_record() && self.kind == ClientKind::ShareConsumer).then_some(DELIVERY_COUNT);
+        let header = self.is_for_each_record().then_some(HEADER);
+        [record, header.as_slice(), delivery.as_slice(), exception].concat()
+    }
+
+    /// A string in quotes.
+    pub(super) fn text(&self, cursor: &mut Cursor<'_>) -> Result<Template, SyntaxError> {
+        self.text_with(cursor, &self.words())
+    }
+
+    /// A string in quotes that may use these placeholders.
+    pub(super) fn text_with(&self, cursor: &mut Cursor<'_>, words: &[&str]) -> Result<Template, SyntaxError> {
+        let place = cursor.place();
+        let quoted = cursor.raw_string()?.ok_or_else(|| cursor.error("expected a string in quotes"))?;
+        self.checked(cursor, place, quoted, words)
+    }
+
+    /// `place` is that of `quoted`.
+    fn checked(&self, cursor: &mut Cursor<'_>, place: usize, quoted: Quoted<'_>, words: &[&str]) -> Read<Template> {
+        let mut template = String::new();
+        let mut rest = quoted.text;
+        while let Some((c, after)) = quoted.next_character(rest) {
+            let found = placeholder(rest).filter(|(word, _)| header_name(word).is_none() || words.contains(&HEADER));
+            rest = match (found, c) {
+                (Some((word, after)), _) => {
+                    let unclosed = || format!("the placeholder `{{{}` has no `}}`", excerpt(word));
+                    let after = after.ok_or_else(|| cursor.error_at(place, unclosed()))?;
+                    let word =
+                        self.known_placeholder(word, words).map_err(|message| cursor.error_at(place, message))?;
+                    template += &format!("{{{word}}}");
+                    after
+                }
+                (None, '{') => {
+                    if let Some((word, _)) = braced(rest).filter(|(word, _)| self.is_expression(word)) {
+                        cursor.warn_of_literal(place, word);
+                    }
+                    template += &format!("{{{BRACE}}}");
+                    after
+                }
+                (None, _) => {
+                    template.push(c);
+                    after
+                }
+            };
+        }
+        Ok(Template(template))
+    }
+
+    /// Whether the text in braces is meant to be replaced, as `{handled.count}` is, and is not data, as `{user.name}` is.
+    fn is_expression(&self, text: &str) -> bool {
+        let (name, rest) = text.split_at(text.find(|c| !is_identifier(c)).unwrap_or(text.len()));
+        match rest.trim_start().chars().next() {
+            None => self.names.counters.contains(&name),
+            Some('(') => is_known(name) || name == "header" || FUNCTIONS.iter().any(|(function, ..)| *function == name),
+            Some('.' | '[' | '/') if !rest.contains([':', '=', ',']) => {
+                let is_of_record =
+                    self.is_for_each_record() && ["record", "header", "headers", "key", "value"].contains(&name);
+                name == "i" || is_of_record || self.names.kept.iter().any(|(result, _)| *result == name)
+            }
+            _ => false,
+        }
+    }
+
+    /// A placeholder in its stored spelling, if it has a value on this line.
+    fn known_placeholder(&self, word: &str, words: &[&str]) -> Result<String, String> {
+        if let Some(name) = header_name(word) {
+            return Ok(format!("header({name})"));
+        }
+        let spelling = match word.split_once('%') {
+            Some((left, right)) => format!("{} % {}", left.trim_end(), right.trim()),
+            None => word.to_string(),
+        };
+        if spelling == "i" || modulus(&spelling).is_some() {
+            return if self.is_inside(StatementKind::is_loop) { Ok(spelling) } else { Err(OUTSIDE_LOOP.to_string()) };
+        }
+        if words.contains(&word) {
+            return Ok(spelling);
+        }
+        if word == DELIVERY_COUNT && self.kind != ClientKind::ShareConsumer {
+            return Err(NO_DELIVERY_COUNT.to_string());
+        }
+        if record_field(word).is_some() && words.is_empty() {
+            return Err(format!("`{{{word}}}` can only be used below `for each record:`"));
+        }
+        let others: String = words.iter().map(|word| format!(", `{{{word}}}`")).collect();
+        let word = excerpt(word);
+        Err(format!(
+            "unknown placeholder `{{{word}}}`: use `{{i}}`{others}, or `\\{{` in backquotes for a literal brace"
+        ))
+    }
+}
+
+pub(super) const OUTSIDE_LOOP: &str = "`{i}` can only be used inside a loop";
+
+/// The unquoted value that `text` starts with. Its placeholders may contain spaces and operators.
+fn leading_word(text: &str) -> &str {
+    let mut rest = text;
+    while let Some(after) = placeholder(rest)
+        .and_then(|(_, after)| after)
+        .or_else(|| rest.strip_prefix(|c| is_bare(c) || c == '{' || c == '}'))
+    {
+        rest = after;
+    }
+    &text[..text.len() - rest.len()]
+}

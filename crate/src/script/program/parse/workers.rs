@@ -1,0 +1,53 @@
+//! Parses the statements of a consumer's worker pool: `workers.start`, `workers.submit` and `workers.wait`.
+
+use super::consumer::HANDLED;
+use super::{Parser, Read, expect, span};
+use crate::script::QueryKind;
+use crate::script::program::{StatementKind, WorkersCall};
+use crate::script::syntax::{Cursor, is_word};
+
+/// The generated Java starts this many real threads.
+const THREADS_MAX: u8 = 64;
+
+impl Parser<'_> {
+    pub(super) fn workers(&mut self, cursor: &mut Cursor<'_>, place: usize) -> Read<WorkersCall> {
+        self.require_consumer(cursor, place, "workers")?;
+        expect(cursor, ".")?;
+        let method_at = cursor.place();
+        let method = cursor.run(is_word);
+        let first = self.program.steps.iter().find(|step| !matches!(step.what, StatementKind::Use { .. }));
+        // An invalid earlier line may have been the start.
+        let is_started =
+            first.is_some_and(|step| matches!(step.what, StatementKind::Workers(_))) || !self.errors.is_empty();
+        match method {
+            "start" if first.is_none() => start(cursor),
+            "submit" if is_started => {
+                self.require_record(cursor, place, "workers.submit")?;
+                expect(cursor, "(")?;
+                let duration = span(cursor)?;
+                expect(cursor, ")")?;
+                let kept = self.declare_result(cursor, place, HANDLED, QueryKind::Records)?;
+                Ok(WorkersCall::Submit { duration, kept })
+            }
+            "wait" if is_started => Ok(WorkersCall::Wait),
+            "start" | "submit" | "wait" => {
+                Err(cursor.error_at(place, "`workers.start(THREADS)` must be the first statement, or follow `use`"))
+            }
+            _ => Err(cursor.error_at(method_at, "expected `start`, `submit` or `wait`")),
+        }
+    }
+}
+
+fn start(cursor: &mut Cursor<'_>) -> Read<WorkersCall> {
+    expect(cursor, "(")?;
+    let place = cursor.place();
+    let Some(threads) = cursor.run(is_word).parse().ok().filter(|threads| (1..=THREADS_MAX).contains(threads)) else {
+        return Err(cursor.error_at(place, format!("expected a number of threads from 1 to {THREADS_MAX}")));
+    };
+    let by_key = cursor.take(",");
+    if by_key && !(cursor.take_word("by") && cursor.take_word("key")) {
+        return Err(cursor.error("expected `by key`"));
+    }
+    expect(cursor, ")")?;
+    Ok(WorkersCall::Start { threads, by_key })
+}

@@ -1,0 +1,119 @@
+//! The arguments of consumer, worker, transaction, database and query statements. Topics, groups and transactional ids
+//! are named as in the experiment file, without the run's suffix.
+
+use serde::{Deserialize, Serialize};
+
+use super::Template;
+use crate::node::{AcknowledgeType, Duration, TopicPartition};
+use crate::script::QueryKind;
+use crate::script::expression::Expr;
+
+/// The timeout of each `poll()` in `poll until`.
+pub(crate) const POLL_UNTIL_TIMEOUT: Duration = Duration::from_ms(250);
+
+/// The pause between two attempts of a query with `until`.
+pub(crate) const QUERY_INTERVAL: Duration = Duration::from_ms(100);
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum ConsumerCall {
+    Subscribe(Vec<String>),
+    SubscribePattern(String),
+    Unsubscribe,
+    PollUntil(PollGoal),
+    CommitSync(Offsets),
+    CommitAsync(Offsets),
+    SeekToTimestamp {
+        partition: TopicPartition,
+        timestamp: i64,
+    },
+    SeekToCommitted,
+    /// A share consumer acknowledges the current record.
+    Acknowledge(AcknowledgeType),
+}
+
+/// When `poll until` stops.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum PollGoal {
+    /// At least this many records were returned.
+    Records(u64),
+    Assigned,
+    /// The consumer has partitions and has reached the end offset of each.
+    CaughtUp,
+    Condition(Expr),
+}
+
+/// Which offsets a statement commits.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Offsets {
+    /// The offsets after the polled records.
+    Polled,
+    /// The offset after the current record of `for each record`.
+    Record,
+    Explicit(TopicPartition, i64),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum TransactionCall {
+    Init,
+    Begin,
+    SendOffsets(Offsets),
+    Commit,
+    Abort,
+}
+
+/// A statement of a consumer's worker pool.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum WorkersCall {
+    /// With `by_key`, a record's key selects its thread. Otherwise the first idle thread takes it.
+    Start {
+        threads: u8,
+        by_key: bool,
+    },
+    /// Queues the current record. `kept` is an index into [`super::Program::kept`].
+    Submit {
+        duration: Duration,
+        kept: u32,
+    },
+    Wait,
+}
+
+/// A database statement other than an insert. `table` is an index into [`super::Program::tables`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum DatabaseCall {
+    Begin,
+    Commit,
+    Rollback,
+    Delete { table: u32, key: Template },
+    Select { table: u32 },
+    SaveOffset { table: u32 },
+}
+
+/// A read whose result is stored under a name.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Query {
+    Group(String),
+    Transaction(String),
+    TransactionLog(String),
+    Markers(TopicPartition),
+    Position(TopicPartition),
+    EndOffsets(String),
+    GroupMetadata,
+}
+
+/// Each query's keyword and result type.
+pub(super) const QUERIES: [(&str, QueryKind); 7] = [
+    ("group", QueryKind::Group),
+    ("transaction", QueryKind::Transaction),
+    ("transaction_log", QueryKind::TransactionLog),
+    ("markers", QueryKind::Markers),
+    ("position", QueryKind::Position),
+    ("end_offsets", QueryKind::EndOffsets),
+    ("group_metadata", QueryKind::GroupMetadata),
+];

@@ -1,0 +1,69 @@
+//! Maps an experiment's names to names on the cluster, so that runs on a shared cluster do not affect each other.
+
+use crate::coordinator::partition_for;
+use crate::node::TopicPartition;
+
+pub(crate) const TRANSACTION_STATE_TOPIC: &str = "__transaction_state";
+pub(crate) const INTERNAL_TOPICS: [&str; 3] = ["__consumer_offsets", TRANSACTION_STATE_TOPIC, "__share_group_state"];
+
+/// The client settings whose values get the suffix.
+pub(crate) const ID_KEYS: [&str; 2] = ["group.id", "transactional.id"];
+
+/// An id keeps its coordinator partition for every partition count that divides this number.
+const PARTITION_COUNTS: i32 = 600;
+
+/// The suffix of one run; empty if the run has its own cluster.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Suffix(pub String);
+
+impl Suffix {
+    pub fn topic(&self, topic: &str) -> String {
+        if INTERNAL_TOPICS.contains(&topic) { topic.to_string() } else { format!("{topic}{}", self.0) }
+    }
+
+    pub fn partition(&self, partition: &TopicPartition) -> TopicPartition {
+        TopicPartition { topic: self.topic(&partition.topic), partition: partition.partition }
+    }
+
+    /// A regular expression that matches only this run's topics.
+    pub fn pattern(&self, pattern: &str) -> String {
+        if self.0.is_empty() { pattern.to_string() } else { format!("({pattern}){}", self.0.replace('.', "\\.")) }
+    }
+
+    /// A group id or transactional id. A number is appended so that it hashes to the same coordinator partition.
+    pub fn id(&self, id: &str) -> String {
+        if self.0.is_empty() {
+            return id.to_string();
+        }
+        let partition = partition_for(id, PARTITION_COUNTS);
+        let mut candidates = (0..u32::MAX).map(|number| format!("{id}{}.{number}", self.0));
+        let found = candidates.find(|candidate| partition_for(candidate, PARTITION_COUNTS) == partition);
+        found.unwrap_or_else(|| format!("{id}{}", self.0))
+    }
+
+    /// A topic's name in the experiment.
+    pub fn strip<'a>(&self, topic: &'a str) -> &'a str {
+        topic.strip_suffix(&self.0).unwrap_or(topic)
+    }
+
+    /// `orders-0` for each partition, without the suffix, sorted.
+    pub fn labels(&self, partitions: &[TopicPartition]) -> Vec<String> {
+        let mut sorted: Vec<_> = partitions.iter().map(|one| (self.strip(&one.topic), one.partition)).collect();
+        sorted.sort_unstable();
+        sorted.iter().map(|(topic, partition)| format!("{topic}-{partition}")).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_suffixed_group_keeps_the_partition_that_kafka_uses_for_the_plain_id() {
+        for (group, partition) in [("order-service", 26), ("my-group", 12), ("polygenelubricants", 0)] {
+            let id = Suffix(".19b2c".to_string()).id(group);
+            assert!(id.starts_with(&format!("{group}.19b2c.")), "{id}");
+            assert_eq!(partition_for(&id, 50), partition);
+        }
+    }
+}

@@ -1,0 +1,342 @@
+//! The tokens that programs and expressions share: words, strings, durations, and errors with positions.
+
+use crate::node::Duration;
+use crate::pasted::half_width;
+
+pub(crate) use crate::spelling::excerpt;
+pub use crate::spelling::{did_you_mean, nearest};
+
+/// An error in a program or an expression. Lines and columns count from 1.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SyntaxError {
+    pub line: u32,
+    pub column: u32,
+    /// What is wrong, and how to fix it.
+    pub message: String,
+}
+
+impl std::fmt::Display for SyntaxError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "line {}, column {}: {}", self.line, self.column, self.message)
+    }
+}
+
+impl std::error::Error for SyntaxError {}
+
+/// Each unit of a duration, in microseconds.
+const UNITS: [(&str, u128); 5] =
+    [("us", 1), ("ms", 1_000), ("s", 1_000_000), ("min", 60_000_000), ("h", 3_600_000_000)];
+
+/// How errors describe a duration.
+pub(crate) const DURATION: &str = "a duration such as `20 ms`, `6.5 s` or `2 min` (units: us, ms, s, min, h)";
+
+/// `20 ms`, `6.5s`, `2 min`. It must be a whole number of microseconds.
+pub fn duration(text: &str) -> Option<Duration> {
+    let mut cursor = Cursor::new(1, text);
+    cursor.duration().filter(|_| cursor.is_at_end())
+}
+
+/// The text between two quotes, as written.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Quoted<'a> {
+    pub text: &'a str,
+    /// Backquotes have escapes, and single quotes do not. Double quotes have them only if the text has a `\"`, which
+    /// release 0.1.0 did not accept: its files keep their literal backslashes.
+    pub has_escapes: bool,
+}
+
+impl Quoted<'_> {
+    fn unescaped(self) -> String {
+        let mut value = String::new();
+        let mut rest = self.text;
+        while let Some((c, after)) = self.next_character(rest) {
+            value.push(c);
+            rest = after;
+        }
+        value
+    }
+
+    /// The first character of `rest`, a part of this string, and what follows it. A backslash that does not start an
+    /// escape is an ordinary character.
+    pub fn next_character(self, rest: &str) -> Option<(char, &str)> {
+        let mut characters = rest.chars();
+        let first = characters.next()?;
+        let after = characters.as_str();
+        if first != '\\' || !self.has_escapes {
+            return Some((first, after));
+        }
+        let escaped = match characters.next() {
+            Some(c @ ('"' | '`' | '\\' | '{' | '}' | '”')) => Some((c, characters.as_str())),
+            Some('n') => Some(('\n', characters.as_str())),
+            Some('r') => Some(('\r', characters.as_str())),
+            Some('t') => Some(('\t', characters.as_str())),
+            Some('u') => characters
+                .as_str()
+                .split_at_checked(4)
+                .and_then(|(digits, after)| Some((char::from_u32(u32::from_str_radix(digits, 16).ok()?)?, after))),
+            _ => None,
+        };
+        escaped.or(Some((first, after)))
+    }
+}
+
+/// The string that `text` starts with and the text after it. `None` if there is no opening or no closing quote.
+///
+/// Release 0.1.0 had no escapes and accepted `"C:\dir\"`. So `\"` ends a string if the line cannot be read otherwise.
+pub(crate) fn split_string(text: &str) -> Option<(Quoted<'_>, &str)> {
+    let literal = split_at_closing_quote(text, false)?;
+    let is_readable = |after: &str| {
+        after.len() == literal.1.len() || (!after.starts_with(is_identifier) && closes_its_strings(after))
+    };
+    split_at_closing_quote(text, true).filter(|(_, after)| is_readable(after)).or(Some(literal))
+}
+
+/// Whether every string before a comment has a closing quote.
+fn closes_its_strings(mut text: &str) -> bool {
+    loop {
+        text = text.trim_start_matches(|c| !is_quote(c) && half_width(c) != '#');
+        match split_at_closing_quote(text, true) {
+            Some((_, after)) => text = after,
+            None => return !text.starts_with(is_quote),
+        }
+    }
+}
+
+fn split_at_closing_quote(text: &str, allows_escapes: bool) -> Option<(Quoted<'_>, &str)> {
+    let opening = text.chars().next().filter(|c| is_quote(*c))?;
+    let inside = &text[opening.len_utf8()..];
+    let skips_escapes = allows_escapes && half_width(opening) != '\'';
+    // Full-width quotes are ordinary characters between ASCII quotes.
+    let closes = |c: char| if opening.is_ascii() { c == opening } else { half_width(c) == half_width(opening) };
+    let mut characters = inside.char_indices();
+    while let Some((at, c)) = characters.next() {
+        if closes(c) {
+            let text = &inside[..at];
+            let has_escapes = skips_escapes && (half_width(opening) == '`' || text.contains(closes));
+            return Some((Quoted { text, has_escapes }, &inside[at + c.len_utf8()..]));
+        }
+        if c == '\\' && skips_escapes {
+            characters.next();
+        }
+    }
+    None
+}
+
+fn is_quote(c: char) -> bool {
+    matches!(half_width(c), '"' | '\'' | '`')
+}
+
+/// The characters of `text` that are outside strings, with their byte offsets.
+pub(crate) fn outside_strings(text: &str) -> impl Iterator<Item = (usize, char)> {
+    let mut rest = text;
+    std::iter::from_fn(move || {
+        while rest.starts_with(is_quote) {
+            (_, rest) = split_string(rest)?;
+        }
+        let (at, c) = (text.len() - rest.len(), rest.chars().next()?);
+        rest = &rest[c.len_utf8()..];
+        Some((at, c))
+    })
+}
+
+/// One line (or one expression), read word by word.
+#[derive(Debug, Clone)]
+pub struct Cursor<'a> {
+    pub line: u32,
+    text: &'a str,
+    at: usize,
+    /// About what has been taken so far.
+    pub(crate) warnings: Vec<SyntaxError>,
+}
+
+impl<'a> Cursor<'a> {
+    pub fn new(line: u32, text: &'a str) -> Cursor<'a> {
+        Cursor { line, text, at: 0, warnings: Vec::new() }
+    }
+
+    pub fn rest(&self) -> &'a str {
+        &self.text[self.at..]
+    }
+
+    pub fn skip_spaces(&mut self) {
+        self.at += self.rest().len() - self.rest().trim_start().len();
+    }
+
+    /// Takes `token` if it comes next, in ASCII or full-width characters.
+    pub fn take(&mut self, token: &str) -> bool {
+        self.skip_spaces();
+        let mut rest = self.rest().chars();
+        let found = token.chars().all(|wanted| rest.next().is_some_and(|c| c == wanted || half_width(c) == wanted));
+        if found {
+            self.at = self.text.len() - rest.as_str().len();
+        }
+        found
+    }
+
+    /// Takes `word` if the whole next word is it.
+    pub fn take_word(&mut self, word: &str) -> bool {
+        let mut ahead = self.clone();
+        let found = ahead.run(is_identifier) == word;
+        if found {
+            *self = ahead;
+        }
+        found
+    }
+
+    /// The longest run of such characters, after spaces; empty if there is none.
+    pub fn run(&mut self, fits: fn(char) -> bool) -> &'a str {
+        self.skip_spaces();
+        let rest = self.rest();
+        let run = &rest[..rest.find(|c| !fits(c)).unwrap_or(rest.len())];
+        self.at += run.len();
+        run
+    }
+
+    /// A text up to the next `"`, which is taken too.
+    pub fn quoted(&mut self) -> Option<&'a str> {
+        let rest = self.rest();
+        let end = rest.find('"')?;
+        self.at += end + 1;
+        Some(&rest[..end])
+    }
+
+    /// Takes a string if a quote comes next, without resolving its escapes.
+    pub(crate) fn raw_string(&mut self) -> Result<Option<Quoted<'a>>, SyntaxError> {
+        self.skip_spaces();
+        if !self.rest().starts_with(is_quote) {
+            return Ok(None);
+        }
+        let Some((quoted, after)) = split_string(self.rest()) else {
+            return Err(self.error_at(self.at, "this string has no closing quote"));
+        };
+        if quoted.text.ends_with(['{', '[']) && after.starts_with(is_identifier) {
+            let message = "this quote ends the string: write JSON without the outer quotes, or in single quotes";
+            return Err(self.error_at(self.text.len() - after.len() - 1, message));
+        }
+        self.at = self.text.len() - after.len();
+        Ok(Some(quoted))
+    }
+
+    /// Takes a string if a quote comes next.
+    pub(crate) fn string(&mut self) -> Result<Option<String>, SyntaxError> {
+        Ok(self.raw_string()?.map(Quoted::unescaped))
+    }
+
+    /// Takes a string, or else a run of such characters.
+    pub(crate) fn string_or_run(&mut self, fits: fn(char) -> bool) -> Result<String, SyntaxError> {
+        Ok(self.string()?.unwrap_or_else(|| self.run(fits).to_string()))
+    }
+
+    /// Takes a JSON object or array if one comes next. `{i}` is not one.
+    pub(crate) fn json(&mut self) -> Result<Option<&'a str>, SyntaxError> {
+        self.skip_spaces();
+        let rest = self.rest();
+        let inside = rest.strip_prefix('{').map(str::trim_start);
+        let is_object = inside.is_some_and(|inside| inside.is_empty() || inside.starts_with(['"', '}']));
+        if !is_object && !rest.starts_with('[') {
+            return Ok(None);
+        }
+        let mut depth = 0;
+        for (at, c) in outside_strings(rest) {
+            depth += i32::from(matches!(c, '{' | '[')) - i32::from(matches!(c, '}' | ']'));
+            if depth == 0 {
+                self.at += at + 1;
+                return Ok(Some(&rest[..=at]));
+            }
+        }
+        Err(self.error_at(self.at, "this JSON value has no closing bracket: it must fit on one line"))
+    }
+
+    /// Takes a duration if one comes next.
+    pub(crate) fn duration(&mut self) -> Option<Duration> {
+        let mut ahead = self.clone();
+        let number = ahead.run(|c| c.is_ascii_digit() || c == '.');
+        let unit = ahead.run(is_word);
+        let (_, unit) = UNITS.iter().find(|(name, _)| *name == unit)?;
+        let (whole, fraction) = number.split_once('.').unwrap_or((number, "0"));
+        let scale = 10_u128.checked_pow(u32::try_from(fraction.len()).ok()?)?;
+        let scaled = whole.parse::<u128>().ok()?.checked_mul(scale)?.checked_add(fraction.parse().ok()?)?;
+        let scaled = scaled.checked_mul(*unit).filter(|scaled| scaled.is_multiple_of(scale))?;
+        let duration = Duration(u64::try_from(scaled / scale).ok()?);
+        *self = ahead;
+        Some(duration)
+    }
+
+    /// Removes `last` from the end of the line, if it is there.
+    pub(crate) fn strip_suffix(&mut self, last: char) -> bool {
+        let Some(before) = self.rest().strip_suffix(|c| half_width(c) == last) else { return false };
+        self.text = &self.text[..self.at + before.len()];
+        true
+    }
+
+    pub fn is_at_end(&mut self) -> bool {
+        self.skip_spaces();
+        self.rest().is_empty()
+    }
+
+    /// An error at the next token. It names punctuation that looks like ASCII but is not.
+    pub fn error(&mut self, message: impl Into<String>) -> SyntaxError {
+        self.skip_spaces();
+        let mut message = message.into();
+        if let Some(c) = self.rest().chars().next().filter(|c| !c.is_ascii() && !is_identifier(*c)) {
+            message += &format!(" (found `{c}`, U+{:04X})", c as u32);
+        }
+        self.error_at(self.at, message)
+    }
+
+    /// An error at an earlier position, from [`Cursor::place`].
+    pub fn error_at(&self, place: usize, message: impl Into<String>) -> SyntaxError {
+        let before = self.text.get(..place).unwrap_or(self.text);
+        SyntaxError { line: self.line, column: before.chars().count() as u32 + 1, message: message.into() }
+    }
+
+    pub fn place(&mut self) -> usize {
+        self.skip_spaces();
+        self.at
+    }
+}
+
+pub fn is_word(c: char) -> bool {
+    c.is_ascii_alphanumeric() || c == '_'
+}
+
+/// Characters of Kafka's topic names and client ids.
+pub fn is_name(c: char) -> bool {
+    is_word(c) || c == '.' || c == '-'
+}
+
+/// Characters of labels, counters and tables: those of a word, and anything outside ASCII but spaces and punctuation.
+pub(crate) fn is_identifier(c: char) -> bool {
+    let is_punctuation = matches!(c, '\u{80}'..='\u{bf}' | '\u{2000}'..='\u{206f}' | '\u{3000}'..='\u{3003}'
+        | '\u{3008}'..='\u{301f}' | '\u{feff}'..='\u{ff65}');
+    is_word(c) || !(c.is_ascii() || is_punctuation)
+}
+
+/// Characters of a key, value or client name that needs no quotes.
+pub(crate) fn is_bare(c: char) -> bool {
+    is_identifier(c) || is_name(c)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn durations_are_exact_and_need_a_unit() {
+        assert_eq!(duration("20 ms"), Some(Duration::from_ms(20)));
+        assert_eq!(duration("6.5 s"), Some(Duration::from_ms(6500)));
+        assert_eq!(duration("150us"), Some(Duration(150)));
+        assert_eq!(duration("1.5 min"), Some(Duration::from_ms(90_000)));
+        for wrong in ["20", "ms", "1.5 us", "1. s", "-1 s", "1 mins", "99999999999999999999 s"] {
+            assert_eq!(duration(wrong), None, "{wrong}");
+        }
+    }
+
+    #[test]
+    fn the_nearest_word_is_named_only_when_it_is_near() {
+        assert_eq!(nearest("partitons", ["partitions", "topics"]), Some("partitions"));
+        assert_eq!(nearest("TOPICS", ["partitions", "topics"]), Some("topics"));
+        assert_eq!(nearest("普通", ["db", "send"]), None);
+        assert_eq!(nearest("frobnicate", ["partitions", "topics"]), None);
+    }
+}
