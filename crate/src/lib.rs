@@ -61,6 +61,7 @@ mod intercept;
 mod lab;
 #[doc(hidden)]
 pub mod log;
+mod message;
 #[doc(hidden)]
 pub mod metadata;
 #[cfg(not(target_arch = "wasm32"))]

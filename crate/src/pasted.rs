@@ -4,6 +4,8 @@
 
 use std::fmt;
 
+use crate::message::{Argument, Message, message};
+
 const ENTITIES: [(&str, &str); 7] =
     [("&quot;", "\""), ("&#39;", "'"), ("&#x27;", "'"), ("&amp;", "&"), ("&lt;", "<"), ("&gt;", ">"), ("&nbsp;", " ")];
 
@@ -66,31 +68,35 @@ impl Pasted {
     }
 }
 
-impl fmt::Display for Pasted {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Argument for Pasted {
+    fn to_message(&self) -> Message {
         let code = |c: char| format!("U+{:04X}", u32::from(c));
         match *self {
-            Pasted::Invisible(c) => write!(f, "the invisible character {}, probably from pasting; delete it", code(c)),
-            Pasted::Space(c) => write!(f, "the space {}, probably from pasting; type an ASCII space", code(c)),
-            Pasted::Dash(c) => write!(f, "the dash `{c}` ({}), probably from pasting; type `-` or `--`", code(c)),
-            Pasted::Punctuation(c) => write!(f, "`{c}` ({}); type `{}`", code(c), half_width(c)),
-            Pasted::Entity { entity, meaning } => {
-                write!(f, "the HTML entity `{entity}`, probably from pasting; type `{meaning}`")
-            }
-            Pasted::CodeFence => f.write_str("a Markdown code fence; delete the lines with ```"),
-            Pasted::Quotes(c) => write!(f, "quotes ({c}, {}) that become part of the value; delete them", code(c)),
-            Pasted::MarkdownEscape => f.write_str("the Markdown escape `\\_`; type `_`"),
+            Pasted::Invisible(c) => message!("pasted-invisible", code = code(c)),
+            Pasted::Space(c) => message!("pasted-space", code = code(c)),
+            Pasted::Dash(dash) => message!("pasted-dash", dash, code = code(dash)),
+            Pasted::Punctuation(c) => message!("pasted-punctuation", found = c, code = code(c), ascii = half_width(c)),
+            Pasted::Entity { entity, meaning } => message!("pasted-entity", entity, meaning),
+            Pasted::CodeFence => message!("pasted-code-fence"),
+            Pasted::Quotes(quote) => message!("pasted-quotes", quote, code = code(quote)),
+            Pasted::MarkdownEscape => message!("pasted-markdown-escape"),
         }
     }
 }
 
+impl fmt::Display for Pasted {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.to_message().fmt(f)
+    }
+}
+
 /// A line for the first argument with such characters.
-pub(crate) fn note_on_arguments(arguments: &[String]) -> Option<String> {
+pub(crate) fn note_on_arguments(arguments: &[String]) -> Option<Message> {
     let note = |argument: &String| {
         let pasted = Pasted::find(argument)?;
         // The rest may be a password.
         let name = argument.split_once('=').map_or(argument.clone(), |(key, _)| format!("{key}=…"));
-        Some(format!("note: the argument {name:?} has {pasted}"))
+        Some(message!("pasted-in-argument", name = format!("{name:?}"), pasted))
     };
     arguments.iter().find_map(note)
 }

@@ -1,5 +1,7 @@
 //! A misspelt word in an error message: its excerpt, and the word that was probably meant.
 
+use crate::message::{Message, message};
+
 /// The candidate with the fewest edits, if it is near enough to be meant.
 pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     candidates
@@ -13,9 +15,19 @@ pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
         .map(|(_, candidate)| candidate)
 }
 
-/// ` (did you mean X?)`, or nothing.
+impl Message {
+    /// With ` (did you mean X?)`, if a candidate is near the word.
+    pub(crate) fn suggesting<'a>(self, word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Message {
+        match nearest(word, candidates) {
+            Some(nearest) => message!("did-you-mean", message = self, nearest),
+            None => self,
+        }
+    }
+}
+
+/// ` (did you mean X?)` or nothing, for a text that is only in English.
 pub fn did_you_mean<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> String {
-    nearest(word, candidates).map_or_else(String::new, |near| format!(" (did you mean `{near}`?)"))
+    Message::verbatim("").suggesting(word, candidates).to_string()
 }
 
 /// The beginning of a text that may be too long for a message.

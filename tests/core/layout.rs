@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 const LAYERS: &[&str] = &[
+    "message",
     "pasted",
     "spelling",
     "sh",

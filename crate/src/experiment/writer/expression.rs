@@ -5,7 +5,7 @@ use crate::script::expression::{AnswerField, BatchField, Expr, FUNCTIONS, Ids, O
 use crate::script::syntax::is_name;
 
 /// A string in quotes, without placeholders.
-pub(in crate::experiment) fn quoted(text: &str) -> String {
+pub(crate) fn quoted(text: &str) -> String {
     if !text.contains(['"', '\\', '{', '\n', '\r']) {
         return format!("\"{text}\"");
     }
@@ -22,12 +22,12 @@ pub(in crate::experiment) fn quoted(text: &str) -> String {
 }
 
 /// A name or a value, in quotes only if it needs them.
-pub(in crate::experiment) fn word(text: &str) -> String {
+pub(crate) fn word(text: &str) -> String {
     let is_keyword = ["null", "partition", "timestamp", "header", "node"].iter().any(|word| text.starts_with(word));
     if text.is_empty() || is_keyword || !text.chars().all(is_name) { quoted(text) } else { text.to_owned() }
 }
 
-pub(in crate::experiment) fn duration(duration: Duration) -> String {
+pub(crate) fn duration(duration: Duration) -> String {
     match duration.0 {
         us if us.is_multiple_of(1_000_000) => format!("{} s", us / 1_000_000),
         us if us.is_multiple_of(1_000) => format!("{} ms", us / 1_000),

@@ -1,9 +1,10 @@
-//! Embeds every `book/experiments/*/experiment.toml` in native builds. See `src/native/experiment/catalog.rs`.
+//! Compiles the message catalogs, and embeds every `book/experiments/*/experiment.toml` in native builds.
 
 // Cargo passes its parameters to a build script in environment variables.
 #![allow(clippy::disallowed_methods)]
 
-#[path = "src/native/experiment/sources.rs"]
+mod catalogs;
+#[path = "../src/native/experiment/sources.rs"]
 mod sources;
 
 use std::error::Error;
@@ -11,7 +12,11 @@ use std::path::Path;
 use std::{env, fs};
 
 fn main() -> Result<(), Box<dyn Error>> {
-    println!("cargo::rerun-if-changed=crate/build.rs");
+    println!("cargo::rerun-if-changed=crate/messages");
+    match catalogs::compile(Path::new("crate/messages")) {
+        Ok(tables) => fs::write(Path::new(&env::var("OUT_DIR")?).join("messages.rs"), tables)?,
+        Err(errors) => errors.to_string().lines().for_each(|error| println!("cargo::error={error}")),
+    }
     if env::var("CARGO_CFG_TARGET_ARCH")? == "wasm32" {
         return Ok(());
     }

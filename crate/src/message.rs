@@ -1,0 +1,226 @@
+//! Our own messages to a user: an id and typed arguments, which become text where the language is known.
+//!
+//! The texts are the Fluent catalogs in `crate/messages`. The build script compiles them, and fails if one lacks a
+//! translation. [`message!`] checks its id and its arguments at compile time.
+
+use std::fmt;
+use std::sync::Arc;
+
+use serde::ser::{Serialize, SerializeStruct, Serializer};
+
+include!(concat!(env!("OUT_DIR"), "/messages.rs"));
+
+/// `message!("unknown-key", key, table = name)`. The arguments are in the order of their first use in the English text,
+/// and are borrowed, as by `format!`.
+macro_rules! message {
+    (@value $name:ident) => { $name };
+    (@value $name:ident $value:expr) => { $value };
+    ($id:literal $(, $name:ident $(= $value:expr)?)* $(,)?) => {{
+        const ID: $crate::message::Id = $crate::message::Id::of(concat!($id $(, " ", stringify!($name))*))
+            .expect(concat!("crate/messages/en has no `", $id, "` with these arguments, in this order"));
+        $crate::message::Message::new(ID, &[$(&$crate::message::message!(@value $name $($value)?)),*])
+    }};
+}
+pub(crate) use message;
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Language {
+    #[default]
+    English,
+    Chinese,
+}
+
+/// A message's index in the catalogs of this build.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Id(u16);
+
+impl Id {
+    /// `signature` is the id and the names of the arguments, separated by spaces.
+    pub(crate) const fn of(signature: &str) -> Option<Id> {
+        let (wanted, mut low, mut high) = (signature.as_bytes(), 0, SIGNATURES.len());
+        while low < high {
+            let (middle, mut at) = ((low + high) / 2, 0);
+            let known = SIGNATURES[middle].as_bytes();
+            while at < known.len() && at < wanted.len() && known[at] == wanted[at] {
+                at += 1;
+            }
+            if at == known.len() && at == wanted.len() {
+                return Some(Id(middle as u16));
+            } else if at == known.len() || (at < wanted.len() && known[at] < wanted[at]) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        None
+    }
+}
+
+/// It is displayed in English, and serialized as `{ en, zh }`.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Message(Arc<Content>);
+
+#[derive(PartialEq, Eq)]
+enum Content {
+    Catalog { id: Id, arguments: Vec<Message> },
+    Verbatim(String),
+    Number(i128),
+    Joined { parts: Vec<Message>, separator: Message },
+    Translated([String; 2]),
+}
+
+impl Message {
+    pub(crate) fn new(id: Id, arguments: &[&dyn Argument]) -> Message {
+        Content::Catalog { id, arguments: arguments.iter().map(|argument| argument.to_message()).collect() }.into()
+    }
+
+    /// Text that no language translates: Kafka's, the operating system's or the user's.
+    pub(crate) fn verbatim(text: impl fmt::Display) -> Message {
+        Content::Verbatim(text.to_string()).into()
+    }
+
+    /// A message that was stored as its texts, because an [`Id`] is valid only in one build.
+    pub(crate) fn translated(english: String, chinese: String) -> Message {
+        Content::Translated([english, chinese]).into()
+    }
+
+    /// With the same separator in every language, such as a line break.
+    pub(crate) fn joined(parts: Vec<Message>, separator: &str) -> Message {
+        Content::Joined { parts, separator: Message::verbatim(separator) }.into()
+    }
+
+    /// `a, b, c`
+    pub(crate) fn list(parts: Vec<Message>) -> Message {
+        Content::Joined { parts, separator: message!("list-separator") }.into()
+    }
+
+    /// `self: detail`
+    pub(crate) fn with_detail(&self, detail: &Message) -> Message {
+        message!("with-detail", subject = self, detail)
+    }
+
+    pub(crate) fn text(&self, language: Language) -> String {
+        match &*self.0 {
+            Content::Catalog { id, arguments } => fill(template(*id, arguments, language), arguments, language),
+            Content::Verbatim(text) => text.clone(),
+            Content::Number(number) => number.to_string(),
+            Content::Joined { parts, separator } => {
+                parts.iter().map(|part| part.text(language)).collect::<Vec<_>>().join(&separator.text(language))
+            }
+            Content::Translated(texts) => texts[language as usize].clone(),
+        }
+    }
+}
+
+fn template(Id(id): Id, arguments: &[Message], language: Language) -> &'static str {
+    let is_one = |count: usize| language == Language::English && *arguments[count].0 == Content::Number(1);
+    let singular = ENGLISH_SINGULARS.iter().find(|(of, count, _)| *of == id && is_one(*count));
+    singular.map_or(TEMPLATES[language as usize][usize::from(id)], |(_, _, template)| template)
+}
+
+/// In Chinese a space stands only beside Latin text, so one beside an argument is dropped between Chinese characters.
+fn fill(mut template: &str, arguments: &[Message], language: Language) -> String {
+    let is_chinese = |c: char| language == Language::Chinese && matches!(c, '\u{3001}'..='\u{9fff}' | '！'..='？');
+    let mut text = String::new();
+    while let Some(at) = template.find(|c| matches!(c, '\u{1}'..='\u{8}')) {
+        let argument = arguments[usize::from(template.as_bytes()[at] - 1)].text(language);
+        text += &template[..at];
+        if argument.starts_with(is_chinese) && text.strip_suffix(' ').is_some_and(|text| text.ends_with(is_chinese)) {
+            text.pop();
+        }
+        text += &argument;
+        template = &template[at + 1..];
+        let unspaced = template.strip_prefix(' ');
+        template =
+            unspaced.filter(|rest| argument.ends_with(is_chinese) && rest.starts_with(is_chinese)).unwrap_or(template);
+    }
+    text + template
+}
+
+impl From<Content> for Message {
+    fn from(content: Content) -> Message {
+        Message(Arc::new(content))
+    }
+}
+
+impl fmt::Display for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(&self.text(Language::English))
+    }
+}
+
+impl fmt::Debug for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Debug::fmt(&self.text(Language::English), f)
+    }
+}
+
+impl std::error::Error for Message {}
+
+impl Serialize for Message {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut texts = serializer.serialize_struct("Message", 2)?;
+        texts.serialize_field("en", &self.text(Language::English))?;
+        texts.serialize_field("zh", &self.text(Language::Chinese))?;
+        texts.end()
+    }
+}
+
+/// What a message can have in its text: a number, a name, or another message.
+pub(crate) trait Argument {
+    fn to_message(&self) -> Message;
+}
+
+impl<T: Argument + ?Sized> Argument for &T {
+    fn to_message(&self) -> Message {
+        (**self).to_message()
+    }
+}
+
+impl Argument for Message {
+    fn to_message(&self) -> Message {
+        self.clone()
+    }
+}
+
+macro_rules! arguments {
+    (texts: $($text:ty),*; numbers: $($number:ty),*) => {
+        $(impl Argument for $text {
+            fn to_message(&self) -> Message {
+                Message::verbatim(self)
+            }
+        })*
+        $(impl Argument for $number {
+            fn to_message(&self) -> Message {
+                Content::Number(*self as i128).into()
+            }
+        })*
+    };
+}
+arguments!(texts: str, String, Arc<str>, char; numbers: u8, i16, u16, i32, u32, i64, u64, usize);
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_signature_is_found_and_no_other() {
+        for (index, signature) in SIGNATURES.iter().enumerate() {
+            assert_eq!(Id::of(signature), Some(Id(index as u16)));
+        }
+        assert_eq!(["", "with-detail", "with-detail detail subject"].map(Id::of), [None; 3]);
+    }
+
+    #[test]
+    fn a_users_text_is_not_a_template() {
+        let message = Message::verbatim("\u{2} { $detail }").with_detail(&Message::verbatim("a: b"));
+        assert_eq!(message.to_string(), "\u{2} { $detail }: a: b");
+        assert_eq!(message.text(Language::Chinese), "\u{2} { $detail }：a: b");
+    }
+
+    #[test]
+    fn chinese_has_spaces_only_beside_latin_text() {
+        let texts = ["数字", "topic"].map(|word| fill("这是 \u{1} 吗", &[word.to_message()], Language::Chinese));
+        assert_eq!(texts, ["这是数字吗", "这是 topic 吗"]);
+    }
+}
