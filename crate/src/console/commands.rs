@@ -1,17 +1,21 @@
-//! The commands that the shell runs by itself, and its variables.
+//! The table of commands: Kafka's tools, the shell's own commands, and those that the console only explains.
 
-use super::Arguments;
-use super::absent::INSTALLED;
-use super::files::KAFKA_HOME;
+use super::job::Shell;
+use super::nodes::NodeCommands;
 use super::outcome::{Done, Outcome};
-use crate::lab::Lab;
-use crate::lab::checks::Check;
+use super::{Arguments, Check, EditedFile};
+use crate::message::message;
 use crate::node::{Duration, EventId};
-use crate::sh::{self, Field, check_length, is_name};
-use crate::tools::command_line::{DUMP_LOG, HELP};
+use crate::sh::{self, Field, quote};
+use crate::tools::command_line::{DUMP_LOG, help};
+use crate::tools::{AbsentTool, ToolKind};
 
-const VARIABLES_MAX: usize = 64;
 const SLEEP_SECONDS_MAX: u64 = 3_600;
+
+const INSTALLERS: &str = "wget tar unzip apt apt-get yum dnf brew git ln chown chmod source . su \
+                          useradd scp xsync ssh helm";
+const INTERPRETERS: &str = "python python3 node go dotnet java scala php ruby mvn gradle gradlew npm pip pip3";
+const PROCESS_VIEWERS: &str = "pgrep top netstat ss lsof nc telnet ping pkill killall taskkill systemctl service";
 
 /// One command of a pipeline.
 pub(super) struct Call<'a> {
@@ -19,6 +23,10 @@ pub(super) struct Call<'a> {
     pub event: EventId,
     /// The name after `docker exec`.
     pub container: Option<&'a str>,
+    /// The node that it runs on, if it or its terminal names one.
+    pub node: Option<i32>,
+    /// As it was written.
+    pub source: &'a str,
     pub name: &'a str,
     /// The words from the program's name on.
     pub program: &'a [Field],
@@ -37,20 +45,31 @@ impl Call<'_> {
         (program.iter().map(|field| field.source.as_str()).collect::<Vec<_>>().join(" "), Arguments::of_fields(args))
     }
 
+    /// `names` are separated by spaces.
+    pub fn is_one_of(&self, names: &str) -> bool {
+        names.split(' ').any(|name| name == self.name)
+    }
+
     pub fn operands(&self) -> Vec<&str> {
         self.args.iter().map(String::as_str).filter(|arg| !arg.starts_with('-')).collect()
     }
 }
 
-impl Lab {
-    pub(super) fn run_command(&mut self, call: &Call<'_>) -> Done {
+impl Shell<'_> {
+    pub fn run_command(&mut self, call: &Call<'_>) -> Done {
         let Call { name, args, terminal, .. } = *call;
+        let (files, tool) = (&mut self.console.files, ToolKind::from_name(name));
+        let has_suffix = |suffix: &str| args.iter().any(|arg| arg.ends_with(suffix));
+        let installed = || Outcome::remark(message!("console-installed"));
         Ok(match name {
+            // The simulator has formatted the nodes' disks.
+            _ if tool == Some(ToolKind::Storage) && args.iter().any(|arg| arg == "format") => installed(),
+            _ if let Some(kind) = tool => self.start_tool(call, kind)?,
             "" | "true" | ":" | "rem" | "REM" | "::" | "@echo" => Outcome::default(),
             "false" => Outcome { status: 1, ..Outcome::default() },
-            "help" => Outcome::remark(HELP).offer("kafka-topics.sh --bootstrap-server localhost:9092 --list"),
+            "help" => Outcome::remark(help()).offer("kafka-topics.sh --bootstrap-server localhost:9092 --list"),
             "clear" | "cls" => {
-                self.terminals[terminal].clear();
+                self.console.terminals[terminal].clear();
                 Outcome::default()
             }
             "echo" => Outcome::text(sh::echo(args)),
@@ -59,65 +78,85 @@ impl Lab {
             "hostname" => Outcome::text("localhost\n".to_owned()),
             "export" | "set" => {
                 for (name, value) in args.iter().filter_map(|arg| arg.split_once('=')) {
-                    self.set_variable(name, value)?;
+                    self.console.variables.set(name, value)?;
                 }
                 Outcome::default()
             }
             "unset" => {
-                args.iter().for_each(|name| drop(self.shell_mut().variables.remove(name)));
+                args.iter().for_each(|name| self.console.variables.unset(name));
                 Outcome::default()
             }
             "sleep" => Outcome { pause: Some(sleep_duration(args)?), ..Outcome::default() },
-            "pwd" => Outcome::text(format!("{}\n", self.directory())),
-            "cd" => self.change_directory(call),
+            "pwd" => Outcome::text(format!("{}\n", files.directory())),
+            "cd" => files.change_directory(self.cluster, call),
             // A drive of Windows.
             _ if name.len() == 2 && name.ends_with(':') => Outcome::default(),
-            "ls" | "ll" | "dir" => self.ls(call)?,
-            "type" => self.read_files(terminal, call.container, name, args)?,
+            "ls" | "ll" | "dir" => files.on_nodes(self.cluster).ls(call)?,
+            "type" => files.read(self.cluster, call.node, name, args)?,
             "vi" | "vim" | "nano" | "notepad" | "gedit" | "code" => {
-                self.edit_file(terminal, call.operands().first().ok_or("usage: `vi FILE`".to_owned())?)?
+                self.edit_file(call.operands().first().ok_or_else(|| message!("sh-usage", usage = "vi FILE"))?)
             }
-            "cp" | "copy" | "mv" => self.copy_file(call)?,
-            "rm" | "del" => self.remove_files(call)?,
-            "mkdir" | "touch" => self.create_files(call)?,
-            DUMP_LOG => self.dump_log(call)?,
-            "docker" => self.docker(call)?,
-            "ps" | "jps" => Outcome::text(self.list_processes(name == "ps")),
-            "kill" => self.kill(call)?,
+            "cp" | "copy" | "mv" => files.copy(self.cluster, call)?,
+            "rm" | "del" => files.remove(self.cluster, call)?,
+            "mkdir" | "touch" => files.create(self.cluster, call)?,
+            DUMP_LOG => files.on_nodes(self.cluster).dump_log(call)?,
+            "docker" => self.nodes().docker(call)?,
+            "ps" | "jps" => Outcome::text(self.nodes().list_processes(name == "ps")),
+            "kill" => self.nodes().kill(call)?,
             "sh" | "bash" | "zsh" | "exit" => self.enter_container(call),
-            "kafka-server-start" => self.start_server(call)?,
-            "kafka-server-stop" => self.stop_server(call)?,
-            "kafka-storage" => Outcome::remark(INSTALLED),
+            "kafka-server-start" => self.nodes().start_server(call)?,
+            "kafka-server-stop" => self.nodes().stop_server(call)?,
             "kafka-run-class" => {
-                let class = args.first().ok_or("usage: `kafka-run-class CLASS [ARGUMENT]...`".to_owned())?;
+                let class =
+                    args.first().ok_or_else(|| message!("sh-usage", usage = "kafka-run-class CLASS [ARGUMENT]..."))?;
                 let error = Outcome::error(format!("Error: Could not find or load main class {class}"));
-                error.hint("`help` lists the commands of this console").offer("help")
+                error.hint(message!("console-see-help")).offer("help")
             }
-            _ => self.absent_command(call),
+            "zookeeper-server-start" | "zookeeper-server-stop" | "zkServer" => {
+                Outcome::remark(message!("console-no-zookeeper"))
+            }
+            _ if let Some(tool) = AbsentTool::from_name(name) => self.corrector().absent_tool(call, &tool),
+            _ if call.is_one_of(INSTALLERS) || has_suffix("-version") => installed(),
+            "curl" if has_suffix(".tgz") => installed(),
+            "sed"
+                if let [flag, .., file] = args
+                    && flag.starts_with("-i") =>
+            {
+                Outcome::refusal(message!("console-no-command", name)).offer(format!("vi {}", quote(file)))
+            }
+            "inject" | "cancel" | "faults" if self.cluster.is_hosted() => {
+                Outcome::refusal(message!("console-request-faults"))
+            }
+            _ if call.is_one_of(INTERPRETERS) => Outcome::refusal(message!("console-no-programs")).offer("help"),
+            _ if call.is_one_of(PROCESS_VIEWERS) => {
+                Outcome::refusal(message!("console-no-process-viewer", name)).offer("docker ps")
+            }
+            _ => self.corrector().unknown_command(call),
         })
     }
 
-    pub(super) fn variable(&self, name: &str) -> Option<String> {
-        let predefined = match name {
-            "KAFKA_HOME" | "HOME" => Some(KAFKA_HOME),
-            "PWD" => Some(self.directory()),
-            "PATH" => Some("/opt/kafka/bin"),
-            "HOSTNAME" => Some("localhost"),
-            _ => None,
-        };
-        self.shell.variables.get(name).map(|value| &**value).or(predefined).map(str::to_owned)
+    fn nodes(&mut self) -> NodeCommands<'_> {
+        self.console.node_commands(self.cluster)
     }
 
-    pub(super) fn set_variable(&mut self, name: &str, value: &str) -> Check {
-        check_length(value.len())?;
-        if !is_name(name) {
-            return Err("a variable's name has only letters, digits and `_`".to_owned());
+    /// The page saves the text with a command, which is how it gets into the journal.
+    pub fn edit_file(&mut self, path: &str) -> Outcome {
+        let mut outcome = Outcome::default();
+        let text = self.console.files.text_of(self.cluster, path, &mut outcome).unwrap_or_default();
+        self.console.terminals[self.terminal].editing =
+            Some(EditedFile { path: path.to_owned(), word: quote(path), text });
+        outcome
+    }
+
+    /// `docker exec -it NAME bash`, and `exit`.
+    fn enter_container(&mut self, call: &Call<'_>) -> Outcome {
+        let node = call.container.and_then(|name| self.cluster.container(name));
+        self.console.terminals[call.terminal].container = node;
+        match node {
+            Some(node) => Outcome::remark(message!("console-in-container", node)),
+            None if call.name == "exit" => Outcome::default(),
+            None => Outcome::remark(message!("console-no-subshell")),
         }
-        if self.shell.variables.len() == VARIABLES_MAX && !self.shell.variables.contains_key(name) {
-            return Err(format!("the console is limited to {VARIABLES_MAX} variables: remove one with `unset`"));
-        }
-        self.shell_mut().variables.insert(name.to_owned(), value.into());
-        Ok(())
     }
 }
 
@@ -128,5 +167,5 @@ fn sleep_duration(args: &[String]) -> Check<Duration> {
     let ms = format!("{whole}{fraction:0<3}").parse::<u64>().ok();
     let ms = ms
         .filter(|ms| args.len() == 1 && !seconds.is_empty() && fraction.len() <= 3 && *ms <= SLEEP_SECONDS_MAX * 1_000);
-    ms.map(Duration::from_ms).ok_or_else(|| format!("`sleep` takes from 0 to {SLEEP_SECONDS_MAX} seconds here"))
+    ms.map(Duration::from_ms).ok_or_else(|| message!("console-sleep-limit", max = SLEEP_SECONDS_MAX))
 }

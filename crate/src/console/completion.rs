@@ -1,15 +1,20 @@
 //! Completion of the last word of a command line.
 
-use crate::lab::Lab;
+use super::Cluster;
+use super::files::Files;
 use crate::ordered::BTreeSet;
 use crate::sh::without_prompt;
 use crate::tools::{ToolKind, command_line, dump_log};
 
 const DOCKER_COMMANDS: [&str; 8] = ["exec", "kill", "pause", "ps", "restart", "start", "stop", "unpause"];
 
-impl Lab {
-    /// The whole words that can replace the last one, sorted. A directory ends in `/`.
-    pub(crate) fn complete(&self, line: &str) -> Vec<String> {
+pub(super) struct Completer<'a> {
+    pub files: &'a Files,
+    pub cluster: &'a dyn Cluster,
+}
+
+impl Completer<'_> {
+    pub fn complete(&self, line: &str) -> Vec<String> {
         let (before, word) = line.rsplit_once(char::is_whitespace).unwrap_or(("", line));
         let command = without_prompt(before).rsplit(['|', ';', '&', '(']).next().unwrap_or_default();
         let words: Vec<&str> = command.split_whitespace().filter(|word| *word != "\\").collect();
@@ -18,9 +23,9 @@ impl Lab {
     }
 
     fn candidates(&self, node: Option<i32>, before: &[&str], word: &str) -> Vec<String> {
-        let topics = || self.topics().into_iter().map(|topic| topic.name).collect();
-        let ids = || self.servers.keys().map(ToString::to_string).collect();
-        let groups = || self.group_ids(before.iter().find_map(|word| ToolKind::from_name(word)));
+        let topics = || self.cluster.topic_names();
+        let ids = || self.cluster.node_ids().iter().map(ToString::to_string).collect();
+        let groups = || self.cluster.group_ids(before.iter().find_map(|word| ToolKind::from_name(word)));
         match before {
             [] => {
                 // As in `bin/kafka-topics.sh`.
@@ -30,10 +35,10 @@ impl Lab {
             }
             ["docker"] => DOCKER_COMMANDS.map(str::to_owned).to_vec(),
             ["docker", "exec", rest @ ..] => match rest.iter().position(|word| !word.starts_with('-')) {
-                Some(name) => self.candidates(self.container(rest[name]), &rest[name + 1..], word),
-                None => self.hosts(),
+                Some(name) => self.candidates(self.cluster.container(rest[name]), &rest[name + 1..], word),
+                None => self.cluster.hosts(),
             },
-            ["docker", ..] => self.hosts(),
+            ["docker", ..] => self.cluster.hosts(),
             ["ls" | "cd" | "cat" | "vi" | "vim" | "cp" | "mv" | "rm", ..] | [.., "--files" | "<" | ">" | ">>"] => {
                 self.paths(node, word)
             }
@@ -45,7 +50,7 @@ impl Lab {
             [.., "--broker" | "--broker-id"] => ids(),
             [.., "--group"] => groups(),
             [.., "--transactional-id"] => {
-                self.experiment().client_values("transactional.id").into_iter().map(str::to_owned).collect()
+                self.cluster.experiment().client_values("transactional.id").into_iter().map(str::to_owned).collect()
             }
             [.., "--bootstrap-server"] => vec!["localhost:9092".to_owned()],
             [command, ..] => match ToolKind::from_name(command) {
@@ -61,8 +66,8 @@ impl Lab {
     fn paths(&self, node: Option<i32>, word: &str) -> Vec<String> {
         let directory = &word[..word.rfind('/').map_or(0, |slash| slash + 1)];
         let mut paths: Vec<String> =
-            self.list_directory(directory).iter().map(|name| format!("{directory}{name}")).collect();
-        if let Ok(container) = self.files_of(node, &[&format!("{word}*")]) {
+            self.files.list_directory(directory).iter().map(|name| format!("{directory}{name}")).collect();
+        if let Ok(container) = self.files.on_nodes(self.cluster).files_of(node, &[&format!("{word}*")]) {
             for name in container.list(directory) {
                 let path = format!("{directory}{name}");
                 paths.push(if container.list(&path).is_empty() { path } else { path + "/" });

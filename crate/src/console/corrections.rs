@@ -2,29 +2,19 @@
 
 use serde_json::Value;
 
-use super::Arguments;
+use super::cluster::is_for;
 use super::commands::Call;
+use super::files::Files;
 use super::outcome::{Offer, Outcome};
 use super::spelling::{BOOTSTRAP, is_placeholder, topic_configs_as_configs_tool, update_flags};
-use crate::config::nearest;
+use super::{Arguments, Cluster};
 use crate::controller::check_topic_name;
-use crate::lab::Lab;
-use crate::server::{GroupSnapshot, Server};
+use crate::message::message;
 use crate::sh::{Field, quote};
-use crate::tools::{FileKind, ToolKind};
+use crate::spelling::nearest_within;
+use crate::tools::{FileKind, PROPOSED_HEADING, ToolKind};
 
 const SECURITY_KEYS: [&str; 3] = ["security.protocol", "sasl.", "ssl."];
-
-/// Whether the tool works on a group of this type.
-fn is_for(tool: ToolKind, group: &GroupSnapshot) -> bool {
-    match tool {
-        ToolKind::ShareGroups | ToolKind::ConsoleShareConsumer => group.group_type == "share",
-        ToolKind::ConsumerGroups | ToolKind::ConsoleConsumer | ToolKind::ConsumerPerfTest | ToolKind::Kcat => {
-            group.group_type != "share"
-        }
-        _ => true,
-    }
-}
 
 /// Replaces `--from-beginning`, which a share consumer lacks, with a command that configures its group.
 fn configure_share_group(arguments: &mut Arguments) -> String {
@@ -33,9 +23,14 @@ fn configure_share_group(arguments: &mut Arguments) -> String {
     format!("kafka-configs.sh {bootstrap} --group {group} --alter --add-config share.auto.offset.reset=earliest")
 }
 
-impl Lab {
+pub(super) struct Corrector<'a> {
+    pub files: &'a Files,
+    pub cluster: &'a dyn Cluster,
+}
+
+impl Corrector<'_> {
     /// A placeholder counts as a failure too, and so does a reset that finds no group to take its topics from.
-    pub(super) fn correct(&self, call: &Call<'_>, kind: ToolKind, has_failed: bool) -> Outcome {
+    pub fn correct(&self, call: &Call<'_>, kind: ToolKind, has_failed: bool) -> Outcome {
         let (program, given) = call.split_program();
         let has_placeholder = ["topic", "group"].iter().any(|flag| given.value(flag).is_some_and(is_placeholder));
         let changes = ["reset-offsets", "delete", "delete-offsets"].iter().any(|flag| given.has(flag));
@@ -47,22 +42,23 @@ impl Lab {
         {
             outcome.offers.insert(0, Offer::Corrected { first, program: given.after(&program) });
         }
-        let named = given.value("group").and_then(|id| self.groups().into_iter().find(|group| group.group_id == id));
+        let named =
+            given.value("group").and_then(|id| self.cluster.groups().into_iter().find(|group| group.group_id == id));
         match named {
             Some(group) if !is_for(kind, &group) => outcome.hint(if group.group_type == "share" {
-                "this is a share group: its tools are `kafka-share-groups` and `kafka-console-share-consumer`"
+                message!("correction-share-group")
             } else {
-                "this is a consumer group: its tools are `kafka-consumer-groups` and `kafka-console-consumer`"
+                message!("correction-consumer-group")
             }),
             Some(group) if changes && !group.members.is_empty() => {
-                outcome.hint("the group has members: close its consumers first, in their menus or with Ctrl-C")
+                outcome.hint(message!("correction-group-has-members"))
             }
             _ => outcome,
         }
     }
 
     /// Offers nothing if the arguments stay the `given` ones.
-    pub(super) fn correct_arguments(
+    pub fn correct_arguments(
         &self,
         program: &str,
         kind: ToolKind,
@@ -73,10 +69,10 @@ impl Lab {
         update_flags(kind, &mut arguments);
         self.fill_placeholders(kind, &mut arguments, &mut outcome);
         self.correct_files(kind, &mut arguments, &mut outcome);
-        let brokers = self.experiment().brokers().count();
+        let brokers = self.cluster.experiment().brokers().count();
         if arguments.value("replication-factor").and_then(|n| n.parse::<usize>().ok()).is_some_and(|n| n > brokers) {
             arguments.replace("replication-factor", &["--replication-factor", &brokers.to_string()]);
-            outcome.hints.push(format!("the replication factor can be at most {brokers} here, unless you add brokers"));
+            outcome.hints.push(message!("correction-replication-factor", brokers));
         }
         if kind == ToolKind::ReassignPartitions {
             self.correct_broker_ids(&mut arguments, &mut outcome);
@@ -89,7 +85,7 @@ impl Lab {
         };
         if kind == ToolKind::Topics && arguments.has("alter") && topic_configs_as_configs_tool(&mut arguments) {
             "kafka-configs.sh".clone_into(&mut program);
-            outcome.hints.push("in Kafka 4, only `kafka-configs` changes a topic's settings".to_owned());
+            outcome.hints.push(message!("correction-topic-configs"));
         }
         if first.is_some() || given != Some(&arguments) {
             let (first, program) = (first.unwrap_or_default(), arguments.after(&program));
@@ -100,8 +96,8 @@ impl Lab {
 
     /// Tutorials often count their brokers from 0.
     fn correct_broker_ids(&self, arguments: &mut Arguments, outcome: &mut Outcome) {
-        let ids: Vec<String> = self.experiment().brokers().map(|node| node.id.to_string()).collect();
-        outcome.hints.push(format!("the brokers here have the ids {}", ids.join(", ")));
+        let ids: Vec<String> = self.cluster.experiment().brokers().map(|node| node.id.to_string()).collect();
+        outcome.hints.push(message!("correction-broker-ids", ids = ids.join(", ")));
         let Some(listed) = arguments.value("broker-list") else { return };
         if !listed.split(',').all(|id| ids.iter().any(|known| known == id.trim())) {
             arguments.replace("broker-list", &["--broker-list", &ids.join(",")]);
@@ -113,31 +109,33 @@ impl Lab {
     fn provide_topic(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) -> Option<String> {
         let mut needed = self.named_partitions(arguments);
         needed.retain(|(topic, _)| check_topic_name(topic).is_ok() && !topic.starts_with("__"));
-        let topics = self.topics();
-        let unknown =
-            needed.first().filter(|(topic, _)| self.partition_count(topic).is_none() && !arguments.has("create"));
-        if let Some(similar) = unknown.and_then(|(topic, _)| nearest(topic, topics.iter().map(|known| &*known.name), 1))
+        let topics = self.cluster.topic_names();
+        let unknown = needed
+            .first()
+            .filter(|(topic, _)| self.cluster.partition_count(topic).is_none() && !arguments.has("create"));
+        if let Some(similar) =
+            unknown.and_then(|(topic, _)| nearest_within(topic, topics.iter().map(String::as_str), 1))
         {
-            outcome.hints.push(format!("there is a topic `{similar}`"));
+            outcome.hints.push(message!("correction-similar-topic", similar));
         }
         if kind == ToolKind::Topics && (arguments.has("create") || arguments.has("delete")) {
-            let exists = self.partition_count(&needed.first()?.0).is_some();
+            let exists = self.cluster.partition_count(&needed.first()?.0).is_some();
             let flag = if exists { "--if-not-exists" } else { "--if-exists" };
             if exists == arguments.has("create") && !arguments.has(&flag[2..]) {
-                outcome.hints.push(format!("with `{flag}`, this step succeeds and changes nothing"));
+                outcome.hints.push(message!("correction-no-change", flag));
                 arguments.push(&[flag]);
             }
             return None;
         }
         let is_missing = |(topic, partition): &&(String, i64)| {
-            self.partition_count(topic).is_none_or(|count| i64::from(count) <= *partition)
+            self.cluster.partition_count(topic).is_none_or(|count| i64::from(count) <= *partition)
         };
         let (topic, _) = needed.iter().find(is_missing).filter(|_| kind != ToolKind::ConsoleProducer)?;
         let last = needed.iter().filter(|(other, _)| other == topic).map(|(_, partition)| *partition).max()?;
-        let (action, hint) = match self.partition_count(topic) {
+        let (action, hint) = match self.cluster.partition_count(topic) {
             // An earlier offer of a pasted block may create it first.
-            None => ("create --if-not-exists", format!("the topic `{topic}` does not exist yet")),
-            Some(_) => ("alter", format!("the topic `{topic}` has no partition {last} yet")),
+            None => ("create --if-not-exists", message!("correction-missing-topic", topic)),
+            Some(_) => ("alter", message!("correction-missing-partition", topic, last)),
         };
         outcome.hints.push(hint);
         let partitions = if last > 0 { format!(" --partitions {}", last.saturating_add(1)) } else { String::new() };
@@ -146,15 +144,15 @@ impl Lab {
 
     fn missing_group<'a>(&self, kind: ToolKind, arguments: &'a Arguments) -> Option<&'a str> {
         // The groups of a coordinator that is down are not listed, and no offer may reset their offsets.
-        let offsets = self.metadata()?.topic("__consumer_offsets");
+        let offsets = self.cluster.metadata()?.topic("__consumer_offsets");
         let mut coordinators =
             offsets.iter().flat_map(|topic| topic.partitions.values()).map(|partition| partition.leader);
         if !matches!(kind, ToolKind::ConsumerGroups | ToolKind::ShareGroups)
-            || coordinators.any(|node| node < 0 || self.is_stopped(node))
+            || coordinators.any(|node| node < 0 || self.cluster.is_stopped(node))
         {
             return None;
         }
-        let known = self.group_ids(None);
+        let known = self.cluster.group_ids(None);
         arguments.values("group").into_iter().find(|id| !is_placeholder(id) && !known.iter().any(|known| known == id))
     }
 
@@ -163,13 +161,13 @@ impl Lab {
         let needs_group =
             ["describe", "delete", "delete-offsets", "all-topics", "shift-by"].iter().any(|flag| arguments.has(flag));
         let id = needs_group.then(|| self.missing_group(kind, arguments))??;
-        outcome.hints.push(format!("the group `{id}` does not exist yet: a consumer or a reset of offsets creates it"));
-        if let Some(similar) = nearest(id, self.group_ids(Some(kind)).iter().map(String::as_str), 2) {
-            outcome.hints.push(format!("there is a group `{similar}`"));
+        outcome.hints.push(message!("correction-missing-group", id));
+        if let Some(similar) = nearest_within(id, self.cluster.group_ids(Some(kind)).iter().map(String::as_str), 2) {
+            outcome.hints.push(message!("correction-similar-group", similar));
         }
         let tool = format!("{}.sh {}", kind.script(), BOOTSTRAP.join(" "));
         outcome.offers.push(Offer::Command(format!("{tool} --list")));
-        let (id, topic) = (quote(id), arguments.value("topic").map_or_else(|| self.example_topic(), quote));
+        let (id, topic) = (quote(id), arguments.value("topic").map_or_else(|| self.cluster.example_topic(), quote));
         let create = format!("{tool} --group {id} --topic {topic} --reset-offsets --to-earliest --execute");
         (!arguments.has("delete")).then_some(create)
     }
@@ -184,7 +182,8 @@ impl Lab {
             (topic.to_owned(), partition.and_then(|number| number.parse().ok()).unwrap_or(0))
         });
         let path = arguments.flags().find_map(|(_, flag, path)| path.filter(|_| flag.ends_with("json-file")));
-        let text = path.and_then(|path| self.text_of(path, &mut Outcome::default())).unwrap_or_default();
+        let text =
+            path.and_then(|path| self.files.text_of(self.cluster, path, &mut Outcome::default())).unwrap_or_default();
         let plan: Value = serde_json::from_str(&text).unwrap_or_default();
         let entries = ["partitions", "topics"].into_iter().filter_map(|list| plan[list].as_array()).flatten();
         let planned =
@@ -192,34 +191,21 @@ impl Lab {
         named.into_iter().chain(entries.filter_map(planned)).collect()
     }
 
-    pub(super) fn example_topic(&self) -> String {
-        self.topics().pop().map_or("test".to_owned(), |topic| topic.name)
-    }
-
-    pub(super) fn groups(&self) -> Vec<GroupSnapshot> {
-        let servers = self.servers.values().filter_map(|process| self.world.machine(*process)?.as_server());
-        servers.flat_map(Server::groups).collect()
-    }
-
-    /// The groups that a tool works on.
-    pub(super) fn group_ids(&self, tool: Option<ToolKind>) -> Vec<String> {
-        let groups = self.groups().into_iter().filter(|group| tool.is_none_or(|tool| is_for(tool, group)));
-        groups.map(|group| group.group_id).collect()
-    }
-
     fn fill_placeholders(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) {
-        let topic = if arguments.has("create") { "test".to_owned() } else { self.example_topic() };
+        let topic = if arguments.has("create") { "test".to_owned() } else { self.cluster.example_topic() };
         let given = arguments.clone();
         for (index, flag, value) in given.flags() {
             let Some(value) = value.filter(|value| is_placeholder(value)) else { continue };
-            outcome.hints.push(format!("`{value}` stands for a value of your own"));
+            outcome.hints.push(message!("correction-placeholder", value));
             let example = match flag {
                 // Nothing is deleted that the reader has not named.
                 _ if given.flags().any(|(_, flag, _)| flag.starts_with("delete")) => continue,
                 "entity-name" if given.value("entity-type") == Some("brokers") => "1".to_owned(),
                 "topic" | "t" | "entity-name" => topic.clone(),
-                "group" | "G" => self.group_ids(Some(kind)).pop().unwrap_or_else(|| "test-group".to_owned()),
-                "partitions" if given.has("alter") => (self.partition_count(&topic).unwrap_or(1) + 1).to_string(),
+                "group" | "G" => self.cluster.group_ids(Some(kind)).pop().unwrap_or_else(|| "test-group".to_owned()),
+                "partitions" if given.has("alter") => {
+                    (self.cluster.partition_count(&topic).unwrap_or(1) + 1).to_string()
+                }
                 "partitions" | "max-messages" => "3".to_owned(),
                 "replication-factor" | "broker" | "broker-id" => "1".to_owned(),
                 "partition" | "offset" | "to-offset" | "p" | "o" => "0".to_owned(),
@@ -233,13 +219,13 @@ impl Lab {
     fn correct_files(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) {
         let words: Vec<String> = arguments.0.iter().map(|field| field.value.clone()).collect();
         for (file_kind, path) in kind.files(&words).into_iter().filter(|(_, path)| !path.starts_with("/dev/")) {
-            let text = self.text_of(&path, &mut Outcome::default());
+            let text = self.files.text_of(self.cluster, &path, &mut Outcome::default());
             let is_secured = text.as_ref().is_some_and(|text| SECURITY_KEYS.iter().any(|key| text.contains(key)));
             if is_secured {
-                outcome.hints.push("this cluster has no TLS or SASL, so it needs none of their settings".to_owned());
-            } else if text.as_ref().is_some_and(|text| text.contains("Proposed partition reassignment")) {
+                outcome.hints.push(message!("correction-no-security"));
+            } else if text.as_ref().is_some_and(|text| text.contains(PROPOSED_HEADING)) {
                 let path = quote(&path);
-                outcome.hints.push("keep only the proposed JSON in the file".to_owned());
+                outcome.hints.push(message!("correction-proposed-json"));
                 outcome
                     .offers
                     .push(Offer::Command(format!("JSON=$(grep '^{{' {path} | tail -n 1); echo \"$JSON\" > {path}")));

@@ -3,11 +3,11 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use super::corrections::Corrector;
 use super::outcome::Outcome;
 use super::pipeline::Pipeline;
-use crate::console::terminal::TerminalLineKind;
-use crate::lab::Lab;
-use crate::lab::checks::Check;
+use super::{Check, Cluster, Console, TerminalLineKind};
+use crate::message::{Message, message};
 use crate::node::{ConsoleInput, EventId};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sh::{Field, Operation, Scope, Script, Statement, Word};
@@ -17,66 +17,67 @@ const COMMANDS_MAX: usize = 5_000;
 const BYTES_MAX: usize = 8 << 20;
 
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Job {
+pub(super) struct Job {
     script: Arc<Script>,
     next: usize,
     /// The exit code of the last command.
-    pub(super) status: i32,
-    pub(super) statement: Statement,
+    pub status: i32,
+    pub statement: Statement,
     /// The output of the open substitutions, innermost last.
-    pub(super) captures: Vec<String>,
+    pub captures: Vec<String>,
     outputs: BTreeMap<usize, String>,
     loops: Vec<VecDeque<String>>,
-    pub(super) pipeline: Pipeline,
-    pub(super) has_process: bool,
+    pub pipeline: Pipeline,
+    pub has_process: bool,
     pub reads_terminal: bool,
     /// A loop prints each hint and offer once.
     said: BTreeSet<String>,
     /// The lines that have been tried as corrections.
-    pub(super) tried: BTreeSet<String>,
+    pub tried: BTreeSet<String>,
     commands: usize,
     bytes: usize,
 }
 
 impl Job {
-    pub(super) fn new(script: Script, status: i32) -> Job {
+    pub fn new(script: Script, status: i32) -> Job {
         Job { script: Arc::new(script), status, ..Job::default() }
     }
 
     /// Nothing runs after the current process.
-    pub(super) fn abandon(&mut self) {
+    pub fn abandon(&mut self) {
         self.next = self.script.len();
         self.pipeline.stages.clear();
     }
 
-    pub(super) fn has_more(&self) -> bool {
+    pub fn has_more(&self) -> bool {
         self.next < self.script.len()
     }
 
-    pub(super) fn spend(&mut self, commands: usize, bytes: usize) -> Check {
+    pub fn spend(&mut self, commands: usize, bytes: usize) -> Check {
         (self.commands, self.bytes) = (self.commands + commands, self.bytes + bytes);
         if self.commands > COMMANDS_MAX || self.bytes > BYTES_MAX {
             let mebibytes = BYTES_MAX >> 20;
-            return Err(format!("a line is limited to {COMMANDS_MAX} commands and {mebibytes} MiB of text here"));
+            return Err(message!("console-line-limit", max = COMMANDS_MAX, mebibytes));
         }
         Ok(())
     }
 }
 
-/// A job that has been taken out of its terminal for one event.
-pub(super) struct Runner<'a> {
-    pub lab: &'a mut Lab,
+/// Runs a job that has been taken out of its terminal for one event.
+pub(super) struct Shell<'a> {
+    pub console: &'a mut Console,
+    pub cluster: &'a mut dyn Cluster,
     pub job: Job,
     pub terminal: usize,
     pub event: EventId,
 }
 
-impl Runner<'_> {
+impl Shell<'_> {
     /// Runs on, unless there was an error, and returns the job to its terminal if it has not ended.
     pub fn proceed(mut self, result: Check) {
         if let Err(message) = result.and_then(|()| self.run()) {
-            self.fail_trial(&Outcome::refusal(&message));
-            self.say(TerminalLineKind::Hint, message);
+            self.fail_trial(&Outcome::refusal(message.clone()));
+            self.hint(&message);
             self.job.abandon();
             self.job.pipeline = Pipeline::default();
             self.job.status = 1;
@@ -84,7 +85,7 @@ impl Runner<'_> {
                 self.stop_process();
             }
         }
-        let terminal = &mut self.lab.terminals[self.terminal];
+        let terminal = &mut self.console.terminals[self.terminal];
         terminal.status = self.job.status;
         terminal.job = self.job.has_process.then_some(self.job);
     }
@@ -92,15 +93,24 @@ impl Runner<'_> {
     /// Its output is no longer read.
     pub fn stop_process(&mut self) {
         if !std::mem::replace(&mut self.job.pipeline.is_closed, true) {
-            self.lab.give_input(self.terminal, ConsoleInput::Interrupt, self.event);
+            self.give_input(ConsoleInput::Interrupt);
         }
     }
 
-    pub fn say(&mut self, kind: TerminalLineKind, text: String) {
-        if self.job.said.insert(text.clone()) {
-            let terminal = &mut self.lab.terminals[self.terminal];
-            if kind == TerminalLineKind::Offer { terminal.push(kind, text) } else { terminal.print(kind, &text) }
+    pub fn hint(&mut self, hint: &Message) {
+        if self.job.said.insert(hint.to_string()) {
+            self.console.terminals[self.terminal].hint(hint);
         }
+    }
+
+    pub fn offer(&mut self, line: String) {
+        if self.job.said.insert(line.clone()) {
+            self.console.terminals[self.terminal].push(TerminalLineKind::Offer, line);
+        }
+    }
+
+    pub fn corrector(&self) -> Corrector<'_> {
+        Corrector { files: &self.console.files, cluster: self.cluster }
     }
 
     fn run(&mut self) -> Check {
@@ -135,7 +145,7 @@ impl Runner<'_> {
             Operation::NextValue { variable, end } => match job.loops.last_mut().and_then(VecDeque::pop_front) {
                 Some(value) => {
                     job.spend(0, value.len() + 1)?;
-                    self.lab.set_variable(variable, &value)?;
+                    self.console.variables.set(variable, &value)?;
                 }
                 None => (job.next, _) = (*end, job.loops.pop()),
             },
@@ -154,9 +164,13 @@ impl Runner<'_> {
     }
 }
 
-impl Scope for Runner<'_> {
+impl Scope for Shell<'_> {
     fn variable(&self, name: &str) -> Option<String> {
-        if name == "?" { Some(self.job.status.to_string()) } else { self.lab.variable(name) }
+        if name == "?" {
+            Some(self.job.status.to_string())
+        } else {
+            self.console.variables.get(name, self.console.files.directory())
+        }
     }
 
     fn output(&self, capture: usize) -> &str {
@@ -164,7 +178,7 @@ impl Scope for Runner<'_> {
     }
 
     fn note_unset(&mut self, name: &str) {
-        let hint = format!("`{name}` is not set, so it stays as written: set it with `export {name}=VALUE`");
-        self.say(TerminalLineKind::Hint, hint);
+        let hint = message!("console-variable-unset", name);
+        self.hint(&hint);
     }
 }

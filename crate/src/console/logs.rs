@@ -3,15 +3,16 @@
 use std::ops::ControlFlow;
 
 use super::commands::Call;
+use super::files::Files;
 use super::outcome::{Done, Outcome};
 use super::spelling::rejoin_values;
-use crate::console::terminal::LINES_MAX;
+use super::terminal::LINES_MAX;
+use super::{Check, Cluster};
 use crate::disk::{Disk, DiskError, MemoryDisk, Slice};
-use crate::lab::Lab;
-use crate::lab::checks::Check;
+use crate::message::{Message, message};
 use crate::server::Server;
 use crate::sh::{TEXT_BYTES_MAX, file_name};
-use crate::tools::dump_log::{self, Files, Stream};
+use crate::tools::dump_log::{self, Stream};
 
 /// Each of these is the node's first log directory: Kafka's default, its sample configurations, and its Docker image.
 pub(super) const LOG_DIRS: [&str; 5] = [
@@ -30,7 +31,7 @@ const DUMP_BYTES_MAX: usize = 4 << 20;
 /// A node's files as its container shows them.
 #[derive(Clone, Copy)]
 pub(super) struct Container<'a> {
-    lab: &'a Lab,
+    files: &'a Files,
     node: i32,
     server: &'a Server<MemoryDisk>,
 }
@@ -48,7 +49,7 @@ pub(super) fn is_partition(name: &str) -> bool {
 impl<'a> Container<'a> {
     /// The disk's name for a path. Of another machine's path, it keeps the partition's directory and the file.
     fn resolve(self, path: &str) -> String {
-        let path = self.lab.absolute(path);
+        let path = self.files.absolute(path);
         let mut roots = LOG_DIRS.into_iter().chain([self.server.config().metadata_log_dir.as_str()]);
         let below =
             roots.find_map(|root| path.strip_prefix(root).filter(|rest| rest.is_empty() || rest.starts_with('/')));
@@ -64,7 +65,7 @@ impl<'a> Container<'a> {
     }
 
     /// The names in a directory; empty for anything else.
-    pub(super) fn list(self, path: &str) -> Vec<String> {
+    pub fn list(self, path: &str) -> Vec<String> {
         self.server.disk().list(&self.resolve(path)).unwrap_or_default()
     }
 
@@ -85,12 +86,15 @@ impl<'a> Container<'a> {
     }
 
     /// Says which node was read, unless the command named it.
-    fn describe(self, named: Option<i32>, path: &str) -> Option<String> {
+    fn describe(self, named: Option<i32>, path: &str) -> Option<Message> {
         let own = format!("{}/{}", LOG_DIRS[0], self.resolve(path));
-        named.is_none().then(|| format!("read `{}` on broker {}", own.trim_end_matches('/'), self.node))
+        named.is_none().then(|| message!("console-read-on-broker", path = own.trim_end_matches('/'), node = self.node))
     }
 
     fn dump(self, args: &[String]) -> Outcome {
+        if let Some(error) = dump_log::usage_error(args) {
+            return Outcome::own_error(error);
+        }
         let mut outcome = Outcome::default();
         let is_too_long = |outcome: &Outcome| outcome.stdout.len() + outcome.stderr.len() > DUMP_BYTES_MAX;
         outcome.status = dump_log::run(args, &mut self.copy(), &mut |stream, text| {
@@ -100,7 +104,7 @@ impl<'a> Container<'a> {
         if !is_too_long(&outcome) {
             return outcome;
         }
-        let hint = format!("the dump is incomplete: it is limited to {} MiB here", DUMP_BYTES_MAX >> 20);
+        let hint = message!("console-dump-limit", max = DUMP_BYTES_MAX >> 20);
         Outcome { status: 1, ..outcome.hint(hint) }
     }
 
@@ -137,7 +141,7 @@ impl DiskCopy<'_> {
     }
 }
 
-impl Files for DiskCopy<'_> {
+impl dump_log::Files for DiskCopy<'_> {
     fn contents(&mut self, path: &str) -> Result<Slice, DiskError> {
         self.disk.contents(&self.container.resolve(path)).map_err(|error| match error {
             DiskError::NotFound { .. } => DiskError::NotFound { path: path.to_owned() },
@@ -146,32 +150,32 @@ impl Files for DiskCopy<'_> {
     }
 }
 
-impl Lab {
+/// The nodes' disks, as seen from the console's working directory.
+pub(super) struct NodeFiles<'a> {
+    pub files: &'a Files,
+    pub cluster: &'a dyn Cluster,
+}
+
+impl NodeFiles<'_> {
     /// The files of the node, or else of the first broker that has one of the paths.
-    pub(super) fn files_of(&self, node: Option<i32>, paths: &[&str]) -> Check<Container<'_>> {
-        let container = |node| {
-            Some(Container { lab: self, node, server: self.world.machine(*self.servers.get(&node)?)?.as_server()? })
-        };
-        let brokers = || self.experiment().brokers().filter_map(|node| container(node.id));
+    pub fn files_of(&self, node: Option<i32>, paths: &[&str]) -> Check<Container<'_>> {
+        let container = |node| Some(Container { files: self.files, node, server: self.cluster.node(node)?.server });
+        let brokers = || self.cluster.experiment().brokers().filter_map(|node| container(node.id));
         let has_path = |container: &Container<'_>| paths.iter().any(|path| !container.expand(path).is_empty());
         let found = node.and_then(container).or_else(|| brokers().find(has_path)).or_else(|| brokers().next());
-        found.ok_or_else(|| "there is no broker: name a node with `docker exec NAME`".to_owned())
+        found.ok_or_else(|| message!("console-no-broker"))
     }
 
-    fn files_of_call(&self, call: &Call<'_>, paths: &[&str]) -> Check<Container<'_>> {
-        self.files_of(self.node_of_call(call.terminal, call.container), paths)
+    pub fn is_on_node(&self, call: &Call<'_>, path: &str) -> bool {
+        self.files_of(call.node, &[path]).is_ok_and(|container| !container.expand(path).is_empty())
     }
 
-    pub(super) fn is_on_node(&self, call: &Call<'_>, path: &str) -> bool {
-        self.files_of_call(call, &[path]).is_ok_and(|container| !container.expand(path).is_empty())
-    }
-
-    pub(super) fn is_log_directory(&self, call: &Call<'_>, path: &str) -> bool {
-        self.files_of_call(call, &[path]).is_ok_and(|container| !container.list(path).is_empty())
+    pub fn is_log_directory(&self, call: &Call<'_>, path: &str) -> bool {
+        self.files_of(call.node, &[path]).is_ok_and(|container| !container.list(path).is_empty())
     }
 
     /// A checkpoint or another small file of a log directory.
-    pub(super) fn read_from_node(&self, node: Option<i32>, path: &str, outcome: &mut Outcome) -> Option<String> {
+    pub fn read_from_node(&self, node: Option<i32>, path: &str, outcome: &mut Outcome) -> Option<String> {
         let container = self.files_of(node, &[path]).ok()?;
         let mut copy = container.copy();
         let length = copy.size(path)?.min(TEXT_BYTES_MAX as u64 + 1);
@@ -181,18 +185,18 @@ impl Lab {
         Some(String::from_utf8_lossy(&bytes).into_owned())
     }
 
-    pub(super) fn ls(&self, call: &Call<'_>) -> Done {
+    pub fn ls(&self, call: &Call<'_>) -> Done {
         let flags = || call.args.iter().filter(|arg| arg.starts_with('-'));
         if flags().any(|flag| !flag[1..].chars().all(|c| "lah1rt".contains(c))) {
-            return Err("this console has only `ls [-lah] [PATH]...`".to_owned().into());
+            return Err(message!("sh-only", usage = "ls [-lah] [PATH]...").into());
         }
         let is_long = call.name != "ls" || flags().any(|flag| flag.contains('l'));
         let patterns = Some(call.operands()).filter(|paths| !paths.is_empty()).unwrap_or(vec!["."]);
-        let (container, mut outcome) = (self.files_of_call(call, &patterns)?, Outcome::default());
+        let (container, mut outcome) = (self.files_of(call.node, &patterns)?, Outcome::default());
         let (mut copy, mut paths) = (is_long.then(|| container.copy()), Vec::new());
         let mut size = |path: &str| copy.as_mut()?.size(path);
         for pattern in patterns {
-            if let Some(listing) = self.ls_text_files(pattern, is_long) {
+            if let Some(listing) = self.files.ls_text_files(self.cluster, pattern, is_long) {
                 outcome.stdout += &listing;
                 continue;
             }
@@ -201,7 +205,7 @@ impl Lab {
                 let error = Outcome::error(format!("ls: cannot access '{pattern}': No such file or directory"));
                 return Ok(error.offer(format!("ls {}", LOG_DIRS[0])));
             }
-            outcome.hints.extend(container.describe(self.node_of_call(call.terminal, call.container), pattern));
+            outcome.hints.extend(container.describe(call.node, pattern));
             paths.extend(found);
         }
         let mut directories = Vec::new();
@@ -219,13 +223,13 @@ impl Lab {
         Ok(Outcome { stdout: files.into_iter().chain(directories).collect::<Vec<_>>().join("\n"), ..outcome })
     }
 
-    pub(super) fn dump_log(&self, call: &Call<'_>) -> Done {
+    pub fn dump_log(&self, call: &Call<'_>) -> Done {
         let (program, mut arguments) = call.split_program();
         rejoin_values(&mut arguments, &[]);
         let given = arguments.abbreviated("files", 1).unwrap_or_default().to_owned();
         let slashed = given.replace('\\', "/");
         let paths: Vec<&str> = slashed.split(',').filter(|path| !path.is_empty()).collect();
-        let container = self.files_of_call(call, &paths)?;
+        let container = self.files_of(call.node, &paths)?;
         let expanded = |path: &&str| Some(container.expand(path)).filter(|found| !found.is_empty());
         let found: Vec<String> =
             paths.iter().flat_map(|path| expanded(path).unwrap_or(vec![(*path).to_owned()])).collect();
@@ -237,17 +241,16 @@ impl Lab {
             && end + 1 < outcome.stdout.len()
         {
             outcome.stdout.truncate(end + 1);
-            outcome.hints.push(format!("only the first {DUMP_LINES_MAX} lines are shown: use `| tail` or `| grep`"));
+            outcome.hints.push(message!("console-dump-truncated", max = DUMP_LINES_MAX));
         }
-        let named = self.node_of_call(call.terminal, call.container);
         match paths.iter().find(|path| expanded(path).is_none()) {
-            None => outcome.hints.extend(paths.iter().filter_map(|path| container.describe(named, path))),
+            None => outcome.hints.extend(paths.iter().filter_map(|path| container.describe(call.node, path))),
             Some(missing) => {
-                outcome.hints.push(format!("no broker has `{}`", container.resolve(missing)));
+                outcome.hints.push(message!("console-not-on-brokers", path = container.resolve(missing)));
                 let extension = file_name(missing).rsplit_once('.').map_or("log", |(_, extension)| extension);
                 let partition =
                     missing.rsplit('/').nth(1).filter(|name| is_partition(name) && self.is_on_node(call, name));
-                let partition = partition.map_or_else(|| format!("{}-0", self.example_topic()), str::to_owned);
+                let partition = partition.map_or_else(|| format!("{}-0", self.cluster.example_topic()), str::to_owned);
                 arguments.replace("files", &["--files", &format!("{}/{partition}/*.{extension}", LOG_DIRS[0])]);
                 outcome = match self.is_on_node(call, &partition) {
                     true => outcome.correct(arguments.after(&program)),

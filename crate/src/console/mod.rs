@@ -1,110 +1,120 @@
-//! The console's shell: runs a command line as tools' processes, as commands for nodes, and on files.
+//! The page's console: terminals, their jobs, text files, and corrections of commands that fail.
+//!
+//! In: typed lines, signals, and the events of the terminals' processes. Out: what each terminal shows, and calls of a
+//! [`Cluster`], which is all that the console knows of the simulation.
 
 mod absent;
 mod arguments;
+mod cluster;
 mod commands;
 mod completion;
 mod corrections;
 mod files;
+mod history;
 mod job;
 mod logs;
 mod nodes;
 mod outcome;
 mod pipeline;
-mod processes;
+mod process;
 mod reassignment;
 mod servers;
 mod spelling;
 mod stage;
-pub(crate) mod terminal;
+mod terminal;
+mod tools;
 mod trial;
-
-pub use self::terminal::{EditedFile, TerminalLine, TerminalLineKind, TerminalView};
+mod variables;
 
 use std::sync::Arc;
 
-pub(crate) use self::arguments::Arguments;
-pub(crate) use self::job::Job;
-pub(crate) use self::trial::Trial;
+use bytes::Bytes;
 
-use self::job::Runner;
+pub(crate) use self::arguments::Arguments;
+pub(crate) use self::cluster::{Cluster, NodeStatus};
+pub(crate) use self::history::{ConsoleEvent, ConsoleEventKind};
+pub(crate) use self::process::Process;
+pub(crate) use self::reassignment::Reassignments;
+pub use self::terminal::{EditedFile, TerminalLine, TerminalLineKind, TerminalView};
+
+use self::completion::Completer;
+use self::files::Files;
+use self::history::History;
+use self::job::{Job, Shell};
+use self::nodes::{NodeCommands, NodeStarts};
 use self::outcome::Outcome;
-use crate::console::terminal::TERMINALS;
-use crate::experiment::{Control, Signal};
-use crate::lab::Lab;
-use crate::node::{CallId, ConsoleInput, ConsoleOutput, Duration, EventId, Reply};
-use crate::ordered::{BTreeMap, BTreeSet};
+use self::terminal::Terminal;
+use self::trial::Trial;
+use self::variables::Variables;
+use crate::experiment::Signal;
+use crate::message::{Message, message};
+use crate::node::{ConsoleInput, ConsoleOutput, EventId, Reply};
+use crate::ordered::BTreeMap;
 use crate::pasted::{Pasted, with_line_feeds};
 use crate::sh::{self, SyntaxError};
-use crate::sim::{Change, ProcessId};
-use crate::tools::ToolKind;
+use crate::sim::{Change, ProcessId, Stepped};
 
-/// What all terminals share, because the blocks of a chapter run in any of them.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct Shell {
-    /// By absolute path. An empty directory is an entry that ends in `/`.
-    files: BTreeMap<String, Arc<str>>,
-    variables: BTreeMap<String, Arc<str>>,
-    /// `None` in Kafka's own directory.
-    directory: Option<String>,
-    /// The node that each properties file has started, by its name.
-    started_with: BTreeMap<String, i32>,
-    /// Nodes that start again as soon as they have shut down.
-    restarting: BTreeSet<i32>,
-    history: Vec<Arc<ConsoleEvent>>,
+const TERMINALS: usize = 4;
+
+/// The error says why a request of the reader is refused.
+pub(crate) type Check<T = ()> = Result<T, Message>;
+
+/// The terminals share files and variables, because the blocks of a chapter run in any of them. A clone shares its
+/// texts with the original, which keeps keyframes small.
+#[derive(Clone, Default)]
+pub(crate) struct Console {
+    terminals: [Terminal; TERMINALS],
+    files: Files,
+    variables: Variables,
+    node_starts: NodeStarts,
+    history: History,
 }
 
-/// What a command did to the cluster, for the export of a run.
-#[derive(Debug)]
-pub(crate) struct ConsoleEvent {
-    pub at: Duration,
-    pub terminal: usize,
-    pub kind: ConsoleEventKind,
-}
-
-#[derive(Debug)]
-pub(crate) enum ConsoleEventKind {
-    Started {
-        kind: ToolKind,
-        args: Vec<String>,
-        source: String,
-    },
-    /// Lines of a tool's standard input.
-    Input(String),
-    Exited(i32),
-    Control(Control),
-}
-
-impl Lab {
-    fn shell_mut(&mut self) -> &mut Shell {
-        Arc::make_mut(&mut self.shell)
+impl Console {
+    pub fn add_files(&mut self, files: &BTreeMap<String, String>) {
+        self.files.extend(files);
     }
 
-    pub(crate) fn console_history(&self) -> &[Arc<ConsoleEvent>] {
-        &self.shell.history
+    pub fn history(&self) -> &[Arc<ConsoleEvent>] {
+        self.history.events()
     }
 
-    fn record(&mut self, terminal: usize, kind: ConsoleEventKind) {
-        let event = ConsoleEvent { at: self.elapsed(), terminal, kind };
-        self.shell_mut().history.push(Arc::new(event));
+    pub fn processes(&self) -> Vec<ProcessId> {
+        self.terminals.iter().filter_map(Terminal::process).collect()
     }
 
-    pub(crate) fn enter_line(&mut self, id: usize, line: String, event: EventId) {
+    pub fn view(&self, cluster: &dyn Cluster, id: usize) -> TerminalView {
+        self.terminals.get(id).unwrap_or(&Terminal::default()).view(cluster)
+    }
+
+    /// The whole words that can replace the last one, sorted. A directory ends in `/`.
+    pub fn complete(&self, cluster: &dyn Cluster, line: &str) -> Vec<String> {
+        Completer { files: &self.files, cluster }.complete(line)
+    }
+
+    /// The incomplete command that the terminal's next line continues. Usually it is empty.
+    pub fn continued_command(&self, id: usize) -> Check<&str> {
+        let terminal =
+            self.terminals.get(id).ok_or_else(|| message!("console-no-terminal", id, last = TERMINALS - 1))?;
+        Ok(&terminal.continued)
+    }
+
+    pub fn enter_line(&mut self, cluster: &mut dyn Cluster, id: usize, line: String, event: EventId) {
         let Some(terminal) = self.terminals.get_mut(id) else { return };
         let line = with_line_feeds(line.strip_suffix('\r').unwrap_or(&line));
         match &terminal.job {
             Some(job) if job.reads_terminal => {
                 line.split('\n').for_each(|line| terminal.push(TerminalLineKind::Input, line.to_owned()));
-                self.give_lines(id, &format!("{line}\n"), event);
+                self.give_lines(cluster, id, &format!("{line}\n"), event);
             }
             _ => {
                 terminal.typed_ahead.push_back(line);
-                self.run_typed_lines(id, event);
+                self.run_typed_lines(cluster, id, event);
             }
         }
     }
 
-    fn run_typed_lines(&mut self, id: usize, event: EventId) {
+    fn run_typed_lines(&mut self, cluster: &mut dyn Cluster, id: usize, event: EventId) {
         while self.terminals[id].job.is_none()
             && let Some(line) = self.terminals[id].typed_ahead.pop_front()
         {
@@ -121,14 +131,14 @@ impl Lab {
                 Err(SyntaxError::Invalid(message)) => {
                     terminal.status = 1;
                     terminal.trial.iter_mut().for_each(|trial| *trial = Trial::INVALID);
-                    terminal.print(TerminalLineKind::Hint, &message);
-                    terminal.print(TerminalLineKind::Hint, &pasted_characters(&text).unwrap_or_default());
+                    terminal.hint(&message);
+                    pasted_characters(&text).iter().for_each(|pasted| terminal.hint(pasted));
                 }
                 Ok(script) => {
                     let remarks = if script.is_empty() { absent::commented_command(&text) } else { Outcome::default() };
                     terminal.job = Some(Job::new(script, terminal.status));
-                    self.with_job(id, event, |runner| {
-                        runner.hinted(remarks);
+                    self.with_job(cluster, id, event, |shell| {
+                        shell.hinted(remarks);
                         Ok(())
                     });
                 }
@@ -137,14 +147,20 @@ impl Lab {
     }
 
     /// Gives the terminal's job an input, and runs it until it waits for a process or ends.
-    fn with_job(&mut self, id: usize, event: EventId, input: impl FnOnce(&mut Runner<'_>) -> Result<(), String>) {
+    fn with_job(
+        &mut self,
+        cluster: &mut dyn Cluster,
+        id: usize,
+        event: EventId,
+        input: impl FnOnce(&mut Shell<'_>) -> Check,
+    ) {
         let Some(job) = self.terminals[id].job.take() else { return };
-        let mut runner = Runner { lab: self, job, terminal: id, event };
-        let result = input(&mut runner);
-        runner.proceed(result);
+        let mut shell = Shell { console: self, cluster, job, terminal: id, event };
+        let result = input(&mut shell);
+        shell.proceed(result);
     }
 
-    pub(crate) fn signal(&mut self, id: usize, signal: Signal, event: EventId) {
+    pub fn signal(&mut self, cluster: &mut dyn Cluster, id: usize, signal: Signal, event: EventId) {
         let Some(terminal) = self.terminals.get_mut(id) else { return };
         (terminal.continued, terminal.editing) = (String::new(), None);
         match signal {
@@ -152,41 +168,50 @@ impl Lab {
                 terminal.push(TerminalLineKind::Stdout, "^C".to_owned());
                 terminal.typed_ahead.clear();
                 terminal.job.iter_mut().for_each(Job::abandon);
-                self.give_input(id, ConsoleInput::Interrupt, event);
+                self.terminals[id].give_input(cluster, ConsoleInput::Interrupt, event);
             }
-            Signal::EndOfInput => self.give_input(id, ConsoleInput::EndOfInput, event),
+            Signal::EndOfInput => self.terminals[id].give_input(cluster, ConsoleInput::EndOfInput, event),
         }
     }
 
     /// Gives the terminals what an event means for their processes.
-    pub(crate) fn follow_tools(
-        &mut self,
-        event: EventId,
-        replies: &[(ProcessId, CallId, Reply)],
-        change: Option<Change>,
-    ) {
+    pub fn follow(&mut self, cluster: &mut dyn Cluster, stepped: &Stepped) {
+        let Stepped { event, ref replies, change, .. } = *stepped;
         for id in 0..TERMINALS {
-            let Some(process) = self.terminals[id].process else { continue };
+            let Some(process) = self.terminals[id].process() else { continue };
             if change == Some(Change::Booted(process)) {
-                for input in self.terminals[id].early_input.take().unwrap_or_default() {
-                    self.give_input(id, input, event);
-                }
+                self.terminals[id].on_booted(cluster, event);
             }
-            for (_, _, reply) in replies.iter().filter(|(from, ..)| *from == process) {
-                let Reply::Console(output) = reply else { continue };
-                self.with_job(id, event, |runner| runner.take_output(output));
+            let outputs = replies.iter().filter_map(|(from, _, reply)| match reply {
+                Reply::Console(output) if *from == process => Some(output),
+                _ => None,
+            });
+            for (index, output) in outputs.enumerate() {
+                let remark = cluster.tool(process).and_then(|tool| tool.remark(index)).cloned();
+                self.with_job(cluster, id, event, |shell| shell.take_output(output, remark));
                 if matches!(output, ConsoleOutput::Exit(_)) {
-                    self.run_typed_lines(id, event);
+                    self.run_typed_lines(cluster, id, event);
                 }
             }
         }
         if let Some(Change::Exited { process, .. }) = change {
-            self.restart_if_wanted(process, event);
+            self.node_commands(cluster).restart_if_wanted(process, event);
         }
+    }
+
+    fn give_lines(&mut self, cluster: &mut dyn Cluster, id: usize, text: &str, event: EventId) {
+        self.history.record(cluster.elapsed(), id, ConsoleEventKind::Input(text.to_owned()));
+        for line in text.lines() {
+            self.terminals[id].give_input(cluster, ConsoleInput::Line(Bytes::copy_from_slice(line.as_bytes())), event);
+        }
+    }
+
+    fn node_commands<'a>(&'a mut self, cluster: &'a mut dyn Cluster) -> NodeCommands<'a> {
+        NodeCommands { cluster, files: &self.files, starts: &mut self.node_starts, history: &mut self.history }
     }
 }
 
 /// Unusual spaces separate words here, so they cause no error.
-fn pasted_characters(line: &str) -> Option<String> {
-    Pasted::find_in_any_text(&line.replace(char::is_whitespace, " ")).map(|pasted| format!("this line has {pasted}"))
+fn pasted_characters(line: &str) -> Option<Message> {
+    Pasted::find_in_any_text(&line.replace(char::is_whitespace, " ")).map(|pasted| message!("console-pasted", pasted))
 }

@@ -1,5 +1,6 @@
 //! The result of a command that the shell runs by itself.
 
+use crate::message::Message;
 use crate::node::Duration;
 
 /// The error is an outcome too, so that a check can end a command.
@@ -10,8 +11,10 @@ pub(super) struct Outcome {
     pub status: i32,
     pub stdout: String,
     pub stderr: String,
-    /// Our own remarks. They are never redirected, and the page translates them.
-    pub hints: Vec<String>,
+    /// `stderr` in each language, if it is our own text.
+    pub stderr_message: Option<Message>,
+    /// Our own remarks. They are never redirected.
+    pub hints: Vec<Message>,
     pub offers: Vec<Offer>,
     /// How long the next command waits for this one's effect.
     pub pause: Option<Duration>,
@@ -34,12 +37,12 @@ impl Outcome {
     }
 
     /// A success that has only a remark.
-    pub fn remark(hint: impl Into<String>) -> Outcome {
+    pub fn remark(hint: Message) -> Outcome {
         Outcome::default().hint(hint)
     }
 
     /// The console cannot do it.
-    pub fn refusal(hint: impl Into<String>) -> Outcome {
+    pub fn refusal(hint: Message) -> Outcome {
         Outcome { status: 1, ..Outcome::remark(hint) }
     }
 
@@ -48,8 +51,13 @@ impl Outcome {
         Outcome { status: 1, stderr: message + "\n", ..Outcome::default() }
     }
 
-    pub fn hint(mut self, hint: impl Into<String>) -> Outcome {
-        self.hints.push(hint.into());
+    /// The same, in our own words.
+    pub fn own_error(message: Message) -> Outcome {
+        Outcome { stderr_message: Some(message.clone()), ..Outcome::error(message.to_string()) }
+    }
+
+    pub fn hint(mut self, hint: Message) -> Outcome {
+        self.hints.push(hint);
         self
     }
 
@@ -69,8 +77,8 @@ impl Outcome {
     }
 }
 
-impl From<String> for Box<Outcome> {
-    fn from(hint: String) -> Box<Outcome> {
+impl From<Message> for Box<Outcome> {
+    fn from(hint: Message) -> Box<Outcome> {
         Box::new(Outcome::refusal(hint))
     }
 }

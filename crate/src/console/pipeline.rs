@@ -2,17 +2,15 @@
 
 use std::collections::VecDeque;
 
-use super::job::Runner;
+use super::job::Shell;
 use super::outcome::{Offer, Outcome};
 use super::stage::{Copied, Sink, Stage};
-use super::{ConsoleEventKind, pasted_characters};
-use crate::console::terminal::TerminalLineKind;
-use crate::experiment::Member;
-use crate::lab::checks::Check;
+use super::{Check, ConsoleEventKind, Process, TerminalLineKind, pasted_characters};
+use crate::message::{Message, message};
 use crate::node::ConsoleOutput;
 use crate::sh::{Command, FILTERS, check_length};
 use crate::tools::command_line::Launch;
-use crate::tools::{HINT_PREFIX, INTERRUPTED, Tool, ToolKind};
+use crate::tools::{INTERRUPTED, Remark, Tool, ToolKind};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Pipeline {
@@ -33,7 +31,7 @@ fn reads_pipe(name: &str) -> bool {
     name == "tee" || FILTERS.iter().any(|(filter, ..)| *filter == name) || ToolKind::from_name(name).is_some()
 }
 
-impl Runner<'_> {
+impl Shell<'_> {
     pub fn begin_pipeline(&mut self, commands: &[Command]) -> Check {
         self.job.spend(commands.len(), 0)?;
         let mut stages = VecDeque::new();
@@ -60,9 +58,7 @@ impl Runner<'_> {
     /// Offers the statement without the rest of its pipeline, unless a tool is part of that.
     fn absent_filter(&self, stages: &VecDeque<Stage>, index: usize) -> Outcome {
         let name = Launch::of(&stages[index].words).name;
-        let outcome = Outcome::refusal(format!(
-            "this console has no filter `{name}`: it has `grep`, `head`, `tail`, `wc`, `sort`, `uniq` and `tee`"
-        ));
+        let outcome = Outcome::refusal(message!("console-no-filter", name));
         let has_tool = stages.range(index..).any(|stage| ToolKind::from_name(&Launch::of(&stage.words).name).is_some());
         let dropped = stages[index].range.as_ref().zip(stages.back().and_then(|last| last.range.as_ref()));
         match dropped.and_then(|(first, last)| self.job.statement.around(first.start..last.end)) {
@@ -90,25 +86,19 @@ impl Runner<'_> {
             filters.push(filter);
             stdout = next.stdout;
         }
-        let done = match (refusal, files, ToolKind::from_name(&launch.name)) {
-            (Some(refusal), ..) => Ok(refusal),
-            (_, Some(files), _) => match (&stage.input, &stage.stdout) {
-                _ if !files.is_empty() => self.lab.read_files(self.terminal, launch.container, &launch.name, &files),
+        let done = match (refusal, files) {
+            (Some(refusal), _) => Ok(refusal),
+            (_, Some(files)) => match (&stage.input, &stage.stdout) {
+                _ if !files.is_empty() => self.console.files.read(self.cluster, call.node, &launch.name, &files),
                 (Some(input), _) => Ok(Outcome::text(input.clone())),
-                (None, Sink::File(path)) => self.lab.edit_file(self.terminal, path),
-                (None, _) => Ok(Outcome::refusal(format!("`{}` needs a file or a pipe here", launch.name))),
+                (None, Sink::File(path)) => Ok(self.edit_file(path)),
+                (None, _) => Ok(Outcome::refusal(message!("console-filter-input", name = launch.name))),
             },
-            (_, _, Some(kind)) if self.lab.runs_as_tool(&call, kind) => {
-                let started = self.lab.start_tool(&call, kind, &stage.source);
-                self.job.has_process = started.is_ok();
-                self.job.reads_terminal = started.is_ok() && stage.input.is_none() && kind.reads_input(launch.args);
-                started.map(|outcome| self.on_foreground(outcome, &stage, &stdout))
-            }
             // Assignments keep the exit code of their command substitution.
             _ if launch.name.is_empty() && stage.source.contains("$(") => {
                 Ok(Outcome { status: self.job.status, ..Outcome::default() })
             }
-            _ => self.lab.run_command(&call),
+            _ => self.run_command(&call).map(|outcome| self.on_foreground(outcome, &stage, &stdout)),
         };
         let outcome = done.unwrap_or_else(|outcome| *outcome);
         if outcome.status != 0 && outcome.stdout.is_empty() {
@@ -131,26 +121,29 @@ impl Runner<'_> {
 
     /// Says where a tool does not run as it would in a shell with several processes.
     fn on_foreground(&self, outcome: Outcome, stage: &Stage, stdout: &Sink) -> Outcome {
-        if *stdout == Sink::Pipe {
-            outcome.hint("the next tool of this pipe starts when this one has ended")
+        if !self.job.has_process {
+            outcome
+        } else if *stdout == Sink::Pipe {
+            outcome.hint(message!("console-sequential-pipe"))
         } else if stage.is_background && stage.input.is_none() {
-            outcome.hint("`&` has no effect here: open another terminal for the next command")
+            outcome.hint(message!("console-no-background"))
         } else {
             outcome
         }
     }
 
-    /// Takes what the terminal's process has printed.
-    pub fn take_output(&mut self, output: &ConsoleOutput) -> Check {
+    /// Takes what the terminal's process has printed, which is a `remark` if the words are our own.
+    pub fn take_output(&mut self, output: &ConsoleOutput, remark: Option<Remark>) -> Check {
         let current = &self.job.pipeline.current;
         let (sink, text) = match output {
             ConsoleOutput::Stdout(text) => (current.stdout.clone(), String::from_utf8_lossy(text)),
             ConsoleOutput::Stderr(text) => (current.stderr.clone(), String::from_utf8_lossy(text)),
             ConsoleOutput::Exit(status) => return self.end_process(*status),
         };
-        match text.strip_prefix(HINT_PREFIX) {
-            Some(hint) if matches!(output, ConsoleOutput::Stderr(_)) => self.say(TerminalLineKind::Hint, hint.into()),
-            _ => self.write(&sink, &text)?,
+        match remark {
+            Some(Remark::Hint(hint)) => self.hint(&hint),
+            Some(Remark::Error(message)) => self.write_error(&sink, &text, Some(&message))?,
+            None => self.write(&sink, &text)?,
         }
         if self.job.pipeline.filters.iter().any(|(filter, _)| filter.has_ended()) {
             self.stop_process();
@@ -164,11 +157,11 @@ impl Runner<'_> {
         let launch = Launch::of(&stage.words);
         let mut outcome = Outcome::default();
         if let Some(kind) = ToolKind::from_name(&launch.name) {
-            self.lab.record(self.terminal, ConsoleEventKind::Exited(status));
-            let member = self.lab.terminals[self.terminal].process.and_then(|process| self.lab.world.machine(process));
-            let has_failed = status == 1 || member.and_then(Member::as_tool).is_some_and(Tool::has_failed);
+            self.record(ConsoleEventKind::Exited(status));
+            let tool = self.console.terminals[self.terminal].tool(self.cluster);
+            let has_failed = status == 1 || tool.is_some_and(Tool::has_failed);
             if status != INTERRUPTED {
-                outcome = self.lab.correct(&self.call(&stage, &launch), kind, has_failed);
+                outcome = self.corrector().correct(&self.call(&stage, &launch), kind, has_failed);
             }
             if has_failed {
                 self.fail_trial(&outcome);
@@ -181,7 +174,7 @@ impl Runner<'_> {
         let Stage { stdout, stderr, source, .. } = self.job.pipeline.current.clone();
         self.job.spend(0, outcome.stdout.len())?;
         self.write(&stdout, &outcome.stdout)?;
-        self.write(&stderr, &outcome.stderr)?;
+        self.write_error(&stderr, &outcome.stderr, outcome.stderr_message.as_ref())?;
         self.job.status = outcome.status;
         if ![0, INTERRUPTED].contains(&outcome.status) {
             self.fail_trial(&outcome);
@@ -189,7 +182,7 @@ impl Runner<'_> {
         while !self.job.pipeline.filters.is_empty() {
             let (filter, copies) = self.job.pipeline.filters.remove(0);
             let (text, status) = filter.finish();
-            copies.iter().try_for_each(|path| self.lab.append_to_file(path, &text))?;
+            copies.iter().try_for_each(|path| self.console.files.append(path, &text))?;
             self.write(&Sink::Pipe, &text)?;
             self.job.status = status;
         }
@@ -198,22 +191,30 @@ impl Runner<'_> {
         }
         if let Some(pause) = self.hinted(outcome).pause {
             self.job.pipeline.current = Stage::default();
-            self.job.has_process = true;
-            self.lab.start_process(self.terminal, Member::pause(pause), self.event);
+            self.start_process(Process::pause(pause));
         }
         Ok(())
     }
 
     /// Prints its hints and offers.
     pub fn hinted(&mut self, mut outcome: Outcome) -> Outcome {
-        outcome.hints.drain(..).for_each(|hint| self.say(TerminalLineKind::Hint, hint));
+        outcome.hints.drain(..).for_each(|hint| self.hint(&hint));
         for offer in outcome.offers.drain(..) {
             match offer {
-                Offer::Command(line) => self.say(TerminalLineKind::Offer, line),
+                Offer::Command(line) => self.offer(line),
                 correction => self.offer_if_it_works(&correction),
             }
         }
         outcome
+    }
+
+    /// Files and pipes get the English text.
+    fn write_error(&mut self, sink: &Sink, text: &str, message: Option<&Message>) -> Check {
+        if *sink != Sink::Stderr {
+            return self.write(sink, text);
+        }
+        self.console.terminals[self.terminal].write_error(text, message);
+        Ok(())
     }
 
     fn write(&mut self, sink: &Sink, text: &str) -> Check {
@@ -223,13 +224,13 @@ impl Runner<'_> {
         let mut text = text.to_owned();
         for (filter, copies) in &mut self.job.pipeline.filters {
             text = filter.write(&text)?;
-            copies.iter().try_for_each(|path| self.lab.append_to_file(path, &text))?;
+            copies.iter().try_for_each(|path| self.console.files.append(path, &text))?;
         }
         self.deliver(&self.job.pipeline.stdout.clone(), &text)
     }
 
     fn deliver(&mut self, sink: &Sink, text: &str) -> Check {
-        let terminal = &mut self.lab.terminals[self.terminal];
+        let terminal = &mut self.console.terminals[self.terminal];
         match (sink, self.job.captures.last_mut(), &mut self.job.pipeline.piped) {
             (Sink::Stdout, Some(held), _) | (Sink::Pipe, _, Some(held)) => {
                 check_length(held.len() + text.len())?;
@@ -237,7 +238,7 @@ impl Runner<'_> {
             }
             (Sink::Stdout, ..) => terminal.write(TerminalLineKind::Stdout, text),
             (Sink::Stderr, ..) => terminal.write(TerminalLineKind::Stderr, text),
-            (Sink::File(path), ..) => self.lab.append_to_file(path, text)?,
+            (Sink::File(path), ..) => self.console.files.append(path, text)?,
             (Sink::Null | Sink::Pipe, ..) => {}
         }
         Ok(())

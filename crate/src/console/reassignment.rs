@@ -1,36 +1,54 @@
 //! The commands behind "Move replicas here".
 
 use super::spelling::BOOTSTRAP;
-use crate::lab::Lab;
+use crate::metadata::MetadataImage;
 use crate::ordered::BTreeMap;
 
 const PLAN: &str = "move.json";
 
-impl Lab {
-    /// Takes replicas of the user's topics from the fullest brokers until `node` has its share, and at least one.
-    pub(crate) fn reassignment_to(&self, node: i32) -> Option<String> {
-        let image = self.metadata().filter(|image| image.is_active(node))?;
-        let topics = || image.topics_by_name().filter(|topic| !topic.name.starts_with("__"));
-        let partitions = || topics().flat_map(|topic| topic.partitions.iter().map(move |entry| (topic, entry)));
-        if partitions().any(|(_, (_, partition))| !partition.adding_replicas.is_empty()) {
+/// Where the replicas of the user's topics are. It is read once for the menus of all nodes.
+pub(crate) struct Reassignments<'a> {
+    image: Option<&'a MetadataImage>,
+    /// Topic, index and replicas. Empty while a reassignment is in progress.
+    partitions: Vec<(&'a str, i32, &'a [i32])>,
+    /// The number of replicas on each broker that has any.
+    counts: BTreeMap<i32, i32>,
+}
+
+impl<'a> Reassignments<'a> {
+    pub fn new(image: Option<&'a MetadataImage>) -> Reassignments<'a> {
+        let (mut partitions, mut counts) = (Vec::new(), BTreeMap::new());
+        for topic in
+            image.into_iter().flat_map(MetadataImage::topics_by_name).filter(|topic| !topic.name.starts_with("__"))
+        {
+            for (index, partition) in topic.partitions.iter() {
+                if !partition.adding_replicas.is_empty() {
+                    return Reassignments::new(None);
+                }
+                partition.replicas.iter().for_each(|replica| *counts.entry(*replica).or_insert(0) += 1);
+                partitions.push((topic.name.as_str(), *index, &partition.replicas[..]));
+            }
+        }
+        Reassignments { image, partitions, counts }
+    }
+
+    /// Takes replicas from the fullest brokers until `node` has its share, and at least one.
+    pub fn command_for(&self, node: i32) -> Option<String> {
+        let own = self.counts.get(&node).copied().unwrap_or(0);
+        let has_share = own > 0 && self.counts.values().all(|count| *count <= own + 1);
+        if has_share || !self.image?.is_active(node) {
             return None;
         }
-        let mut counts = BTreeMap::from([(node, 0)]);
-        for replica in partitions().flat_map(|(_, (_, partition))| &partition.replicas) {
-            *counts.entry(*replica).or_default() += 1;
-        }
-        let mut moves = Vec::new();
-        for (topic, (index, partition)) in
-            partitions().filter(|(_, (_, partition))| !partition.replicas.contains(&node))
-        {
-            let source = *partition.replicas.iter().max_by_key(|replica| counts[replica])?;
+        let (mut counts, mut moves) = (self.counts.clone(), Vec::new());
+        counts.insert(node, own);
+        for (topic, index, replicas) in self.partitions.iter().filter(|(.., replicas)| !replicas.contains(&node)) {
+            let source = *replicas.iter().max_by_key(|replica| counts[replica])?;
             if counts[&node] > 0 && counts[&source] <= counts[&node] + 1 {
                 continue;
             }
             counts.extend([(source, counts[&source] - 1), (node, counts[&node] + 1)]);
-            let replicas: Vec<i32> =
-                partition.replicas.iter().map(|id| if *id == source { node } else { *id }).collect();
-            moves.push(format!(r#"  {{"topic": "{}", "partition": {index}, "replicas": {replicas:?}}}"#, topic.name));
+            let replicas: Vec<i32> = replicas.iter().map(|id| if *id == source { node } else { *id }).collect();
+            moves.push(format!(r#"  {{"topic": "{topic}", "partition": {index}, "replicas": {replicas:?}}}"#));
         }
         let plan = format!("{{\"version\": 1, \"partitions\": [\n{}\n]}}", moves.join(",\n"));
         let execute =

@@ -2,9 +2,9 @@
 
 use super::Arguments;
 use super::arguments::flag_name;
-use crate::config::nearest;
 use crate::node::Address;
 use crate::sh::Field;
+use crate::spelling::nearest_within;
 use crate::tools::ToolKind;
 
 pub(super) const BOOTSTRAP: [&str; 2] = ["--bootstrap-server", "localhost:9092"];
@@ -68,7 +68,8 @@ pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) {
                 arguments.replace("topic", &["--topic", &format!("{topic}:{partition}")]);
             }
             None => {
-                let nearest = nearest(&format!("--{flag}"), known.iter().map(String::as_str), (flag.len() / 4).max(2));
+                let nearest =
+                    nearest_within(&format!("--{flag}"), known.iter().map(String::as_str), (flag.len() / 4).max(2));
                 nearest.into_iter().for_each(|nearest| arguments.rename(flag, nearest));
             }
         }

@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
+use super::Check;
 use super::commands::Call;
-use super::job::Runner;
+use super::job::Shell;
 use super::outcome::Outcome;
-use crate::lab::checks::Check;
 use crate::sh::{Command, Field, Filter, Redirection, Stream};
 use crate::tools::command_line::Launch;
 
@@ -36,7 +36,7 @@ pub(super) struct Stage {
     pub is_background: bool,
 }
 
-impl Runner<'_> {
+impl Shell<'_> {
     /// Also carries out the assignments of a line that has only those, and empties the files that it writes.
     pub fn stage(&mut self, command: &Command, stdout: Sink) -> Check<Result<Stage, Box<Outcome>>> {
         // The program is found by its name, whatever its directory.
@@ -49,7 +49,7 @@ impl Runner<'_> {
         for (name, word) in command.assignments.iter().filter(|_| command.words.is_empty()) {
             let value = word.value(self)?;
             self.job.spend(0, value.len())?;
-            self.lab.set_variable(name, &value)?;
+            self.console.variables.set(name, &value)?;
         }
         let words = fields.iter().map(|field| field.value.clone()).collect();
         let Command { source, range, is_background, .. } = command.clone();
@@ -59,7 +59,7 @@ impl Runner<'_> {
             match redirection {
                 Redirection::Input(path) => {
                     let path = path.value(self)?;
-                    match self.lab.read_files(self.terminal, None, "bash", &[path]) {
+                    match self.console.files.read(self.cluster, self.node_of(None), "bash", &[path]) {
                         Ok(read) => stage.input = Some(self.hinted(read).stdout),
                         Err(outcome) => return Ok(Err(outcome)),
                     }
@@ -89,7 +89,7 @@ impl Runner<'_> {
     }
 
     fn open_file(&mut self, path: &str, appends: bool) -> Check<String> {
-        let (path, outcome) = self.lab.open_file(path, appends)?;
+        let (path, outcome) = self.console.files.open(self.cluster, path, appends)?;
         self.hinted(outcome);
         Ok(path)
     }
@@ -105,11 +105,18 @@ impl Runner<'_> {
         Ok(Some(((Filter::default(), paths.collect::<Check<_>>()?), Vec::new())))
     }
 
+    /// The node that a command runs on, if it or its terminal names one.
+    fn node_of(&self, container: Option<&str>) -> Option<i32> {
+        container.map_or(self.console.terminals[self.terminal].container, |name| self.cluster.container(name))
+    }
+
     pub fn call<'s>(&self, stage: &'s Stage, launch: &'s Launch<'s>) -> Call<'s> {
         Call {
             terminal: self.terminal,
             event: self.event,
             container: launch.container,
+            node: self.node_of(launch.container),
+            source: &stage.source,
             name: &launch.name,
             program: &stage.fields[launch.first..],
             args: launch.args,

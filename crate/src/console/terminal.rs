@@ -5,16 +5,14 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use super::{Job, Trial};
-use crate::lab::Lab;
-use crate::lab::checks::{Check, check_text};
-use crate::node::ConsoleInput;
+use super::{Cluster, Job, Process, Trial};
+use crate::message::{Language, Message};
+use crate::node::{ConsoleInput, EventId};
 use crate::sim::ProcessId;
-
-pub(crate) const TERMINALS: usize = 4;
+use crate::tools::Tool;
 
 /// Older lines are dropped.
-pub(crate) const LINES_MAX: usize = 1_000;
+pub(super) const LINES_MAX: usize = 1_000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -27,7 +25,7 @@ pub enum TerminalLineKind {
     Input,
     Stdout,
     Stderr,
-    /// The console's own remark, which a page may translate.
+    /// The console's own remark.
     Hint,
     /// A command line that the reader may want to run next.
     Offer,
@@ -40,6 +38,24 @@ pub struct TerminalLine {
     pub kind: TerminalLineKind,
     /// Without the prompt and the line break.
     pub text: String,
+    /// The text in each language, if it is our own.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) message: Option<Message>,
+}
+
+/// What a terminal does with the next line.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum TerminalState {
+    /// It begins a command.
+    Ready,
+    /// It continues an incomplete command.
+    Continuing,
+    /// It is a record for the running producer.
+    Producing,
+    /// A command is running, and is not waiting for a line.
+    Busy,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -48,6 +64,7 @@ pub struct TerminalLine {
 pub struct TerminalView {
     /// Whether a tool is running.
     pub running: bool,
+    state: TerminalState,
     /// `$ ` at the shell, `> ` in a continued command, and the tool's own while one is running.
     pub prompt: String,
     pub lines: Vec<TerminalLine>,
@@ -67,14 +84,14 @@ pub struct EditedFile {
 }
 
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Terminal {
+pub(super) struct Terminal {
     /// Each tool is a new run of this process.
-    pub process: Option<ProcessId>,
+    process: Option<ProcessId>,
     pub job: Option<Job>,
     /// The exit code of the last command.
     pub status: i32,
     /// The input for a tool that has not booted yet.
-    pub early_input: Option<Vec<ConsoleInput>>,
+    early_input: Option<Vec<ConsoleInput>>,
     /// The lines that run when the job has ended.
     pub typed_ahead: VecDeque<String>,
     /// The lines of a command that is not complete yet.
@@ -82,7 +99,7 @@ pub(crate) struct Terminal {
     pub editing: Option<EditedFile>,
     /// The node of `docker exec -it NAME bash`.
     pub container: Option<i32>,
-    /// Only in the copy of a lab in which a correction is tried.
+    /// Only in the copy of a console in which a correction is tried.
     pub trial: Option<Trial>,
     /// Shared between keyframes.
     lines: Arc<VecDeque<Arc<TerminalLine>>>,
@@ -92,11 +109,15 @@ pub(crate) struct Terminal {
 
 impl Terminal {
     pub fn push(&mut self, kind: TerminalLineKind, text: String) {
+        self.push_line(TerminalLine { kind, text, message: None });
+    }
+
+    fn push_line(&mut self, line: TerminalLine) {
         let lines = Arc::make_mut(&mut self.lines);
         if lines.len() == LINES_MAX {
             lines.pop_front();
         }
-        lines.push_back(Arc::new(TerminalLine { kind, text }));
+        lines.push_back(Arc::new(line));
         self.is_line_open = false;
     }
 
@@ -112,43 +133,76 @@ impl Terminal {
         }
     }
 
-    /// Appends whole lines.
-    pub fn print(&mut self, kind: TerminalLineKind, output: &str) {
-        output.lines().for_each(|line| self.push(kind, line.to_owned()));
+    pub fn hint(&mut self, message: &Message) {
+        self.push_translated(TerminalLineKind::Hint, &message.to_string(), message);
+    }
+
+    /// Appends standard error. `message` is the same in each language, if the text is our own.
+    pub fn write_error(&mut self, output: &str, message: Option<&Message>) {
+        let kind = TerminalLineKind::Stderr;
+        let continues_line = self.is_line_open && self.lines.back().is_some_and(|last| last.kind == kind);
+        match message {
+            Some(message) if !continues_line => self.push_translated(kind, output, message),
+            _ => self.write(kind, output),
+        }
+    }
+
+    /// A message has equally many lines in each language.
+    fn push_translated(&mut self, kind: TerminalLineKind, english: &str, message: &Message) {
+        let chinese = message.text(Language::Chinese);
+        let mut chinese = chinese.lines();
+        for text in english.lines() {
+            let message = Message::translated(text.to_owned(), chinese.next().unwrap_or(text).to_owned());
+            self.push_line(TerminalLine { kind, text: text.to_owned(), message: Some(message) });
+        }
     }
 
     pub fn clear(&mut self) {
         (self.lines, self.is_line_open) = (Arc::default(), false);
     }
-}
 
-impl Lab {
-    /// The processes in which the console has run tools.
-    pub fn terminal_processes(&self) -> Vec<ProcessId> {
-        self.terminals.iter().filter_map(|terminal| terminal.process).collect()
+    pub fn process(&self) -> Option<ProcessId> {
+        self.process
     }
 
-    pub(crate) fn check_console(&self, terminal: usize, line: &str) -> Check {
-        let Some(terminal) = self.terminals.get(terminal) else {
-            return Err(format!("there is no terminal {terminal}: they are 0 to {}", TERMINALS - 1));
-        };
-        check_text("line", &format!("{}{line}", terminal.continued))
+    /// The one that runs, or that ran last.
+    pub fn tool<'a>(&self, cluster: &'a dyn Cluster) -> Option<&'a Tool> {
+        cluster.tool(self.process?)
     }
 
-    pub(crate) fn terminal(&self, id: usize) -> TerminalView {
-        let unused = Terminal::default();
-        let terminal = self.terminals.get(id).unwrap_or(&unused);
-        let prompt = match (&terminal.job, terminal.process.and_then(|process| self.world.machine(process))) {
-            (Some(job), Some(member)) if job.reads_terminal => member.prompt(),
-            (Some(_), _) => "",
-            _ if terminal.continued.is_empty() => "$ ",
-            _ => "> ",
+    pub fn start(&mut self, cluster: &mut dyn Cluster, id: usize, process: Process, event: EventId) {
+        self.process = Some(cluster.start(id, self.process, process, event));
+        self.early_input = Some(Vec::new());
+    }
+
+    pub fn on_booted(&mut self, cluster: &mut dyn Cluster, event: EventId) {
+        for input in self.early_input.take().unwrap_or_default() {
+            self.give_input(cluster, input, event);
+        }
+    }
+
+    pub fn give_input(&mut self, cluster: &mut dyn Cluster, input: ConsoleInput, event: EventId) {
+        match (&mut self.early_input, self.process) {
+            (Some(early), _) => early.push(input),
+            (None, Some(process)) => cluster.give_input(process, input, event),
+            (None, None) => {}
+        }
+    }
+
+    pub fn view(&self, cluster: &dyn Cluster) -> TerminalView {
+        let tool_prompt = self.tool(cluster).map_or("", Tool::prompt);
+        let (state, prompt) = match &self.job {
+            Some(job) if job.reads_terminal && !tool_prompt.is_empty() => (TerminalState::Producing, tool_prompt),
+            Some(_) => (TerminalState::Busy, ""),
+            None if self.continued.is_empty() => (TerminalState::Ready, "$ "),
+            None => (TerminalState::Continuing, "> "),
         };
         TerminalView {
-            running: terminal.job.is_some(),
+            running: self.job.is_some(),
+            state,
             prompt: prompt.to_owned(),
-            lines: terminal.lines.iter().map(|line| TerminalLine::clone(line)).collect(),
-            editing: terminal.editing.clone(),
+            lines: self.lines.iter().map(|line| TerminalLine::clone(line)).collect(),
+            editing: self.editing.clone(),
         }
     }
 }

@@ -2,12 +2,12 @@
 
 use std::ops::Range;
 
-use super::job::Runner;
+use super::job::Shell;
 use super::outcome::{Offer, Outcome};
-use crate::console::terminal::{Terminal, TerminalLineKind};
+use super::terminal::Terminal;
+use crate::message::{Message, message};
 use crate::node::Duration;
 use crate::sh::without_prompt;
-use crate::sim::NoTrace;
 
 /// A command that still runs after these has not failed: a consumer, or a producer that waits for input.
 const DURATION_MAX: Duration = Duration::from_ms(2_000);
@@ -17,12 +17,12 @@ const EVENTS_MAX: usize = 2_000;
 const TRIALS_MAX: usize = 16;
 
 #[derive(Debug, Clone)]
-pub(crate) enum Trial {
+pub(super) enum Trial {
     Running,
     /// `statement` is a range of the line without its prompt.
     Failed {
         statement: Range<usize>,
-        hints: Vec<String>,
+        hints: Vec<Message>,
         correction: Option<String>,
     },
 }
@@ -32,19 +32,19 @@ impl Trial {
     pub(super) const INVALID: Trial = Trial::Failed { statement: 0..0, hints: Vec::new(), correction: None };
 }
 
-impl Runner<'_> {
+impl Shell<'_> {
     /// If the correction fails and has a correction of its own, that is applied and tried in turn.
     pub fn offer_if_it_works(&mut self, offer: &Offer) {
-        let is_trial = self.lab.terminals[self.terminal].trial.is_some();
+        let is_trial = self.console.terminals[self.terminal].trial.is_some();
         let Some(mut line) = self.corrected_line(offer).filter(|_| !is_trial) else { return };
         while self.job.tried.len() < TRIALS_MAX && self.job.tried.insert(line.clone()) {
             let Some(Trial::Failed { statement, hints, correction }) = self.try_line(&line) else {
-                return self.say(TerminalLineKind::Offer, line);
+                return self.offer(line);
             };
-            hints.into_iter().for_each(|hint| self.say(TerminalLineKind::Hint, hint));
+            hints.into_iter().for_each(|hint| self.hint(&hint));
             let Some(correction) = correction else {
-                let hint = format!("the corrected command `{}` would fail too", line.replace(['\n', '`'], " "));
-                return self.say(TerminalLineKind::Hint, hint);
+                let hint = message!("correction-fails-too", line = line.replace(['\n', '`'], " "));
+                return self.hint(&hint);
             };
             let text = without_prompt(&line);
             let (before, after) = (text.get(..statement.start), text.get(statement.end..));
@@ -54,12 +54,12 @@ impl Runner<'_> {
 
     /// Ends the trial, if this is one, with its first failure.
     pub fn fail_trial(&mut self, outcome: &Outcome) {
-        if matches!(self.lab.terminals[self.terminal].trial, Some(Trial::Running)) {
+        if matches!(self.console.terminals[self.terminal].trial, Some(Trial::Running)) {
             let (statement, hints) = (self.job.statement.range.clone(), outcome.hints.clone());
             // A choice, such as the node to stop, is the reader's.
             let mut corrections = outcome.offers.iter().filter_map(|offer| self.corrected_line(offer));
             let correction = corrections.next().filter(|_| corrections.next().is_none());
-            self.lab.terminals[self.terminal].trial = Some(Trial::Failed { statement, hints, correction });
+            self.console.terminals[self.terminal].trial = Some(Trial::Failed { statement, hints, correction });
         }
     }
 
@@ -72,19 +72,19 @@ impl Runner<'_> {
         })
     }
 
-    /// The copy's programs, other terminals and host give its world no further input.
+    /// The other terminals give the copy no further input.
     fn try_line(&self, line: &str) -> Option<Trial> {
-        let (mut copy, id) = (self.lab.clone(), self.terminal);
+        let (mut copy, mut cluster, id) = (self.console.clone(), self.cluster.fork(), self.terminal);
         copy.terminals = Default::default();
-        copy.terminals[id].clone_from(&self.lab.terminals[id]);
+        copy.terminals[id].clone_from(&self.console.terminals[id]);
         copy.terminals[id].typed_ahead.clear();
         copy.terminals[id].trial = Some(Trial::Running);
-        copy.enter_line(id, line.to_owned(), self.event);
-        let end = copy.world.now() + DURATION_MAX;
+        copy.enter_line(&mut *cluster, id, line.to_owned(), self.event);
+        let end = cluster.now() + DURATION_MAX;
         for _ in 0..EVENTS_MAX {
             let Terminal { job: Some(_), trial: Some(Trial::Running), .. } = copy.terminals[id] else { break };
-            let Some(stepped) = copy.world.step_until(end, &mut NoTrace) else { break };
-            copy.follow_tools(stepped.event, &stepped.replies, stepped.change);
+            let Some(stepped) = cluster.step_until(end) else { break };
+            copy.follow(&mut *cluster, &stepped);
         }
         copy.terminals[id].trial.take()
     }

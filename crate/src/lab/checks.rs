@@ -1,16 +1,13 @@
 //! Whether a control applies to the run as it is now, and the limits that keep a scenario small enough for a page.
 
-use super::controls::ACKNOWLEDGEMENT_MODE;
-use super::{Lab, Setting};
+use super::added_clients::ACKNOWLEDGEMENT_MODE;
+use super::scenario::{Scenario, Setting};
 use crate::config::{BROKER_KEYS, BrokerConfigs, ConfigError, check_broker_change, check_topic_configs};
+use crate::console::{Check, Console};
 use crate::controller::check_topic_name;
-use crate::experiment::Acknowledgement;
-use crate::experiment::{
-    ADMIN, Client, ClientKind, Control, ControlError, Member, NodeCommand, ServerNode, Target, TransactionControl,
-};
-use crate::metadata::MetadataImage;
+use crate::experiment::{ADMIN, Acknowledgement, Client, ClientKind, Control, ServerNode, Target, TransactionControl};
+use crate::message::{Argument, Message, message};
 use crate::ordered::BTreeMap;
-use crate::script::syntax::did_you_mean;
 
 const NODES_MAX: usize = 9;
 const CLIENTS_MAX: usize = 32;
@@ -48,93 +45,79 @@ const PARTITION_COUNT_KEYS: [&str; 4] = [
     "transaction.state.log.num.partitions",
 ];
 
-pub(crate) type Check<T = ()> = Result<T, String>;
-
-fn ensure(holds: bool, message: impl FnOnce() -> String) -> Check {
+fn ensure(holds: bool, message: impl FnOnce() -> Message) -> Check {
     if holds { Ok(()) } else { Err(message()) }
 }
 
-pub(crate) fn check_text(what: &str, text: &str) -> Check {
-    ensure(text.len() <= TEXT_BYTES_MAX, || {
-        format!("the {what} has {} bytes: the limit is {TEXT_BYTES_MAX}", text.len())
-    })
+fn check_key_and_value(key: &str, value: &str) -> Check {
+    ensure(key.len() <= TEXT_BYTES_MAX, || message!("control-key-limit", bytes = key.len(), max = TEXT_BYTES_MAX))?;
+    ensure(value.len() <= TEXT_BYTES_MAX, || message!("control-value-limit", bytes = value.len(), max = TEXT_BYTES_MAX))
 }
 
-fn check_name(what: &str, name: &str) -> Check {
-    let is_printable = name.trim() == name && !name.contains(char::is_control);
-    ensure(is_printable && (1..=NAME_CHARS_MAX).contains(&name.chars().count()), || {
-        format!("a {what} name needs 1 to {NAME_CHARS_MAX} characters, without line breaks or surrounding spaces")
-    })
+fn check_line(console: &Console, terminal: usize, line: &str) -> Check {
+    let bytes = console.continued_command(terminal)?.len() + line.len();
+    ensure(bytes <= TEXT_BYTES_MAX, || message!("control-line-limit", bytes, max = TEXT_BYTES_MAX))
+}
+
+fn is_valid_name(name: &str) -> bool {
+    name.trim() == name && !name.contains(char::is_control) && (1..=NAME_CHARS_MAX).contains(&name.chars().count())
 }
 
 fn check_entries(config: &BTreeMap<String, String>) -> Check {
-    ensure(config.len() <= ENTRIES_MAX, || format!("a configuration is limited to {ENTRIES_MAX} keys"))?;
-    config.iter().try_for_each(|(key, value)| check_text("key", key).and(check_text("value", value)))
+    ensure(config.len() <= ENTRIES_MAX, || message!("control-config-limit", max = ENTRIES_MAX))?;
+    config.iter().try_for_each(|(key, value)| check_key_and_value(key, value))
 }
 
 fn check_processing_time(ms: u32) -> Check {
-    ensure(ms <= PROCESSING_MS_MAX, || format!("the processing time is limited to {PROCESSING_MS_MAX} ms"))
+    ensure(ms <= PROCESSING_MS_MAX, || message!("control-processing-limit", max = PROCESSING_MS_MAX))
 }
 
 /// The program of an added share consumer works in only one mode.
 fn check_keeps_mode(key: &str) -> Check {
-    ensure(key != ACKNOWLEDGEMENT_MODE, || {
-        format!("{key} follows from the acknowledgement that you choose when you add a share consumer")
-    })
+    ensure(key != ACKNOWLEDGEMENT_MODE, || message!("control-acknowledgement-mode", key))
 }
 
 fn check_client_key(key: &str) -> Check {
-    ensure(key != "bootstrap.servers", || "the simulator sets bootstrap.servers".to_owned())
+    ensure(key != "bootstrap.servers", || message!("control-fixed-key", key))
 }
 
 /// Refuses a node's setting that would create more partitions than a page can simulate.
 pub(crate) fn check_partition_count(key: &str, value: &str) -> Check {
     let is_too_many = value.trim().parse().is_ok_and(|count: i64| count > PARTITIONS_MAX);
     ensure(!(PARTITION_COUNT_KEYS.contains(&key) && is_too_many), || {
-        format!("{key} is limited to {PARTITIONS_MAX} here")
+        message!("control-setting-limit", key, max = PARTITIONS_MAX)
     })
 }
 
-/// A user topic that exists or is being created.
-#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
-#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct TopicSummary {
-    pub name: String,
-    pub partitions: i32,
-    pub replication_factor: i16,
+pub(super) struct Checks<'a> {
+    scenario: &'a Scenario,
 }
 
-impl Lab {
-    /// Whether the control applies now. The cluster may still refuse it later.
-    pub fn check_control(&self, control: &Control) -> Result<(), ControlError> {
-        Ok(self.check_applies(control)?)
+impl<'a> Checks<'a> {
+    pub fn of(scenario: &'a Scenario) -> Checks<'a> {
+        Checks { scenario }
     }
 
-    fn check_applies(&self, control: &Control) -> Check {
+    pub fn check_control(&self, control: &Control, console: &Console) -> Check {
         match control {
-            Control::AddBroker => {
-                ensure(self.servers.len() < NODES_MAX, || format!("a cluster is limited to {NODES_MAX} nodes here"))?;
-                let node = self.next_broker()?;
-                ensure(self.world.find(&node.host()).is_none(), || format!("the name `{}` is taken", node.host()))?;
-                self.check_node(&node)
-            }
+            Control::AddBroker => self.check_new_broker(),
             Control::CreateTopic { name, partitions, replication_factor, config } => {
-                check_topic_name(name)?;
-                ensure(!name.starts_with("__"), || "names that start with __ are for internal topics".to_owned())?;
-                ensure(self.partition_count(name).is_none(), || format!("Topic '{name}' already exists."))?;
-                ensure(*partitions > 0, || "a topic needs at least one partition".to_owned())?;
+                check_topic_name(name).map_err(Message::verbatim)?;
+                ensure(!name.starts_with("__"), || message!("control-internal-topic"))?;
+                ensure(self.scenario.partition_count(name).is_none(), || {
+                    Message::verbatim(format!("Topic '{name}' already exists."))
+                })?;
+                ensure(*partitions > 0, || message!("control-no-partitions"))?;
                 self.check_more_partitions((*partitions).into())?;
-                let brokers = self.experiment().brokers().count();
+                let brokers = self.scenario.experiment().brokers().count();
                 ensure(usize::try_from(*replication_factor).is_ok_and(|n| (1..=brokers).contains(&n)), || {
-                    format!("the replication factor must be from 1 to the number of brokers, which is {brokers}")
+                    message!("control-replication-factor", brokers)
                 })?;
                 self.check_topic_config(config)
             }
             Control::AddPartitions { topic, total } => {
                 let count = self.existing_topic(topic)?;
-                ensure(*total > count, || format!("`{topic}` has {count} partitions: the new total must be higher"))?;
+                ensure(*total > count, || message!("control-partition-total", topic, count))?;
                 self.check_more_partitions((total - count).into())
             }
             Control::AddProducer { name, config } => self.check_new_client(&Client {
@@ -153,112 +136,83 @@ impl Lab {
                 self.check_new_client(&Client::share_member(name, group, *acknowledgement, config).0)
             }
             Control::Acknowledge { client, acknowledgement } => {
-                self.client_named(client)?;
-                let both = [self.acknowledgement_of(client).unwrap_or(Acknowledgement::Implicit), *acknowledgement];
-                ensure(!both.contains(&Acknowledgement::Implicit), || {
-                    format!("`{client}` cannot change to that acknowledgement: add another share consumer")
-                })
+                self.scenario.client_named(client)?;
+                let both =
+                    [self.scenario.acknowledgement_of(client).unwrap_or(Acknowledgement::Implicit), *acknowledgement];
+                ensure(!both.contains(&Acknowledgement::Implicit), || message!("control-acknowledgement", client))
             }
             Control::Client { name, command } => {
-                let client = self.client_named(name)?;
-                ensure(self.programs.client_commands(client).contains(command), || {
-                    format!("cannot {} `{name}`: it is not running", command.name())
+                let client = self.scenario.client_named(name)?;
+                ensure(self.scenario.programs.client_commands(client).contains(command), || {
+                    message!("control-client-not-running", command = command.name(), name)
                 })
             }
             Control::Send { client, topic, key, value, partition } => {
-                self.check_can_send(self.client_named(client)?)?;
+                self.check_can_send(self.scenario.client_named(client)?)?;
                 self.check_used_topics(std::slice::from_ref(topic))?;
-                check_text("key", key.as_deref().unwrap_or_default())?;
-                check_text("value", value.as_deref().unwrap_or_default())?;
-                let count = self.partition_count(topic).unwrap_or(1);
+                check_key_and_value(key.as_deref().unwrap_or_default(), value.as_deref().unwrap_or_default())?;
+                let count = self.scenario.partition_count(topic).unwrap_or(1);
                 ensure(partition.is_none_or(|partition| (0..count).contains(&partition)), || {
-                    format!("the partitions of `{topic}` are 0 to {}", count - 1)
+                    message!("control-partition-range", topic, last = count - 1)
                 })
             }
             Control::Stream { client, topic, per_second, .. } => self.check_stream(client, topic, *per_second),
             Control::ProcessingTime { client, ms } => {
-                let handles = self.programs.processing_time(self.client_named(client)?).is_some();
-                ensure(handles, || format!("`{client}` processes no records"))?;
+                let handles = self.scenario.programs.processing_time(self.scenario.client_named(client)?).is_some();
+                ensure(handles, || message!("control-no-processing", client))?;
                 check_processing_time(*ms)
             }
-            Control::Transaction { client, command } => self.check_transaction(self.client_named(client)?, *command),
-            Control::Node { node, command } => self.check_node_command(*node, *command),
+            Control::Transaction { client, command } => {
+                self.check_transaction(self.scenario.client_named(client)?, *command)
+            }
+            Control::Node { node, command } => self.scenario.cluster.check_node_command(*node, *command),
             Control::Configure { target, key, value } => {
-                check_text("key", key).and(check_text("value", value))?;
+                check_key_and_value(key, value)?;
                 self.check_setting(target, key, value)
             }
-            Control::Console { terminal, line } => self.check_console(*terminal, line),
-            Control::Signal { terminal, .. } => self.check_console(*terminal, ""),
+            Control::Console { terminal, line } => check_line(console, *terminal, line),
+            Control::Signal { terminal, .. } => check_line(console, *terminal, ""),
         }
     }
 
     // --- nodes ---
 
-    pub(crate) fn node(&self, id: i32) -> Check<&ServerNode> {
-        let node = self.experiment().cluster.nodes.iter().find(|node| node.id == id);
-        node.ok_or_else(|| format!("there is no node {id}"))
+    pub fn check_new_broker(&self) -> Check {
+        ensure(self.scenario.cluster.servers().len() < NODES_MAX, || message!("control-node-limit", max = NODES_MAX))?;
+        let node = self.scenario.next_broker()?;
+        ensure(self.scenario.cluster.world.find(&node.host()).is_none(), || {
+            message!("control-name-taken", name = node.host())
+        })?;
+        self.check_node(&node)
     }
 
     fn check_node(&self, node: &ServerNode) -> Check {
-        Member::server(self.experiment(), node).map(|_| ()).map_err(|error| error.why)
-    }
-
-    pub(crate) fn check_node_command(&self, node: i32, command: NodeCommand) -> Check {
-        let process = *self.servers.get(&node).ok_or_else(|| format!("there is no node {node}"))?;
-        let obstacle =
-            command.obstacle(self.world.state(process), self.world.is_shutting_down(process), self.is_isolated(node));
-        obstacle.map_or(Ok(()), |obstacle| Err(format!("node {node} {obstacle}")))
+        self.scenario.experiment().simulated_server(node).map(|_| ()).map_err(|error| error.why)
     }
 
     // --- topics ---
 
-    /// The newest metadata that any node has.
-    pub(crate) fn metadata(&self) -> Option<&MetadataImage> {
-        let servers = self.servers.values().filter_map(|process| self.world.machine(*process)?.as_server());
-        servers.filter_map(|server| server.metadata()).max_by_key(|image| image.end_offset)
-    }
-
-    /// The user topics by name, then those that are being created.
-    pub(crate) fn topics(&self) -> Vec<TopicSummary> {
-        let existing = self.metadata().into_iter().flat_map(MetadataImage::topics_by_name).map(|topic| TopicSummary {
-            name: topic.name.clone(),
-            partitions: topic.partitions.len() as i32,
-            replication_factor: topic.partitions.values().next().map_or(0, |first| first.replicas.len() as i16),
-        });
-        let mut topics: Vec<TopicSummary> = existing.filter(|topic| !topic.name.starts_with("__")).collect();
-        for new in self.programs.pending_topics() {
-            if topics.iter().all(|topic| topic.name != new.name) {
-                let (partitions, replication_factor) = (new.partitions, new.replication_factor);
-                topics.push(TopicSummary { name: new.name.clone(), partitions, replication_factor });
-            }
-        }
-        topics
-    }
-
-    pub(crate) fn partition_count(&self, name: &str) -> Option<i32> {
-        self.topics().iter().find(|topic| topic.name == name).map(|topic| topic.partitions)
-    }
-
     /// Its number of partitions.
     fn existing_topic(&self, name: &str) -> Check<i32> {
-        self.partition_count(name).ok_or_else(|| {
-            let topics = self.topics();
-            format!("there is no topic `{name}`{}", did_you_mean(name, topics.iter().map(|topic| topic.name.as_str())))
+        self.scenario.partition_count(name).ok_or_else(|| {
+            let topics = self.scenario.topics();
+            message!("no-such-topic", name).suggesting(name, topics.iter().map(|topic| topic.name.as_str()))
         })
     }
 
-    pub(crate) fn check_more_partitions(&self, more: i64) -> Check {
-        let existing: i64 = self.topics().iter().map(|topic| i64::from(topic.partitions)).sum();
+    pub fn check_more_partitions(&self, more: i64) -> Check {
+        let existing: i64 = self.scenario.topics().iter().map(|topic| i64::from(topic.partitions)).sum();
         ensure(more == 0 || existing.saturating_add(more) <= PARTITIONS_MAX, || {
-            format!("a cluster is limited to {PARTITIONS_MAX} partitions here, and has {existing}")
+            message!("control-partition-limit", max = PARTITIONS_MAX, existing)
         })
     }
 
     /// A client may name topics that do not exist: a broker creates them, if its settings allow it.
     fn check_used_topics(&self, topics: &[String]) -> Check {
-        topics.iter().try_for_each(|topic| check_topic_name(topic))?;
-        let new = topics.iter().filter(|topic| self.partition_count(topic).is_none()).count() as i64;
-        let defaults = self.experiment().brokers().filter_map(|node| node.config.get("num.partitions")?.parse().ok());
+        topics.iter().try_for_each(|topic| check_topic_name(topic)).map_err(Message::verbatim)?;
+        let new = topics.iter().filter(|topic| self.scenario.partition_count(topic).is_none()).count() as i64;
+        let defaults =
+            self.scenario.experiment().brokers().filter_map(|node| node.config.get("num.partitions")?.parse().ok());
         self.check_more_partitions(new * defaults.max().unwrap_or(1_i64))
     }
 
@@ -268,83 +222,76 @@ impl Lab {
     }
 
     fn with_broker_configs(&self, check: impl FnOnce(BrokerConfigs<'_>) -> Result<(), ConfigError>) -> Check {
-        let server = self.servers.values().find_map(|process| self.world.machine(*process)?.as_server());
-        let Some(server) = server else { return Ok(()) };
-        check(BrokerConfigs { node: None, cluster: None, server: server.config() }).map_err(|error| error.to_string())
+        let Some(server) = self.scenario.cluster.server_machines().next() else { return Ok(()) };
+        check(BrokerConfigs { node: None, cluster: None, server: server.config() }).map_err(|error| error.to_message())
     }
 
     // --- clients ---
 
-    /// The index of one of the reader's or the file's clients.
-    pub(crate) fn client_named(&self, name: &str) -> Check<usize> {
-        let names = || self.experiment().clients.iter().map(|client| client.name.as_str());
-        let index = names().position(|known| known == name && known != ADMIN);
-        index.ok_or_else(|| {
-            format!("there is no client `{name}`{}", did_you_mean(name, names().filter(|known| *known != ADMIN)))
-        })
-    }
-
     fn check_subscription(&self, group: &str, topics: &[String]) -> Check {
-        check_name("group", group)?;
+        ensure(is_valid_name(group), || message!("control-group-name", max = NAME_CHARS_MAX))?;
         ensure((1..=ENTRIES_MAX).contains(&topics.len()), || {
-            format!("a consumer subscribes to 1 to {ENTRIES_MAX} topics")
+            message!("control-subscription-limit", max = ENTRIES_MAX)
         })?;
         self.check_used_topics(topics)
     }
 
     fn check_new_client(&self, client: &Client) -> Check {
         let name = &client.name;
-        check_name("client", name)?;
-        ensure(self.clients.len() < CLIENTS_MAX, || format!("a scenario is limited to {CLIENTS_MAX} clients"))?;
+        ensure(is_valid_name(name), || message!("control-client-name", max = NAME_CHARS_MAX))?;
+        ensure(self.scenario.cluster.clients().len() < CLIENTS_MAX, || {
+            message!("control-client-limit", max = CLIENTS_MAX)
+        })?;
         // Nodes and terminals have these names, as hosts or as lanes.
         let number = ["broker-", "controller-", "terminal-"].iter().find_map(|prefix| name.strip_prefix(prefix));
         let is_reserved = name == ADMIN || number.unwrap_or(name).parse::<u32>().is_ok();
-        ensure(!is_reserved, || format!("the name `{name}` is reserved: choose another"))?;
-        ensure(self.world.find(name).is_none(), || format!("there is already a client `{name}`"))?;
+        ensure(!is_reserved, || message!("control-name-reserved", name))?;
+        ensure(self.scenario.cluster.world.find(name).is_none(), || message!("file-duplicate-client", name))?;
         check_entries(&client.config)?;
         client.config.keys().try_for_each(|key| check_client_key(key))?;
-        Member::client(self.experiment(), client).map(|_| ()).map_err(|error| error.why)
+        self.scenario.experiment().simulated_client_config(client).map(|_| ()).map_err(|error| error.why)
     }
 
     /// The name of a producer that is open.
     fn open_producer(&self, client: usize) -> Check<&str> {
-        let Client { name, kind, .. } = self.experiment().clients.get(client).ok_or_else(String::new)?;
-        ensure(*kind == ClientKind::Producer, || format!("`{name}` is not a producer"))?;
-        ensure(self.programs.is_open(client), || format!("`{name}` is not running: restart it first"))?;
+        let Client { name, kind, .. } =
+            self.scenario.experiment().clients.get(client).ok_or_else(|| message!("control-unknown-client"))?;
+        ensure(*kind == ClientKind::Producer, || message!("control-not-producer", name))?;
+        ensure(self.scenario.programs.is_open(client), || message!("control-restart-first", name))?;
         Ok(name)
     }
 
-    pub(crate) fn check_can_send(&self, client: usize) -> Check {
+    pub fn check_can_send(&self, client: usize) -> Check {
         let name = self.open_producer(client)?;
-        ensure(!self.programs.is_transactional(client) || self.programs.is_in_transaction(client), || {
-            format!("`{name}` is transactional: begin a transaction first")
-        })
+        ensure(
+            !self.scenario.programs.is_transactional(client) || self.scenario.programs.is_in_transaction(client),
+            || message!("control-begin-first", name),
+        )
     }
 
     fn check_stream(&self, name: &str, topic: &String, per_second: u32) -> Check {
-        let client = self.client_named(name)?;
+        let client = self.scenario.client_named(name)?;
         if per_second == 0 {
-            return ensure(self.programs.stream_of(client).is_some(), || format!("`{name}` has no stream to stop"));
+            return ensure(self.scenario.programs.stream_of(client).is_some(), || message!("control-no-stream", name));
         }
         self.open_producer(client)?;
         self.check_used_topics(std::slice::from_ref(topic))?;
-        let others = (0..self.clients.len()).filter(|other| *other != client);
-        let others: u64 = others.filter_map(|other| Some(u64::from(self.programs.stream_of(other)?.per_second))).sum();
+        let others = (0..self.scenario.cluster.clients().len()).filter(|other| *other != client);
+        let others: u64 =
+            others.filter_map(|other| Some(u64::from(self.scenario.programs.stream_of(other)?.per_second))).sum();
         ensure(others + u64::from(per_second) <= RECORDS_PER_SECOND_MAX, || {
-            format!("all streams together are limited to {RECORDS_PER_SECOND_MAX} records per second")
+            message!("control-stream-limit", max = RECORDS_PER_SECOND_MAX)
         })
     }
 
-    pub(crate) fn check_transaction(&self, client: usize, command: TransactionControl) -> Check {
+    pub fn check_transaction(&self, client: usize, command: TransactionControl) -> Check {
         let name = self.open_producer(client)?;
-        ensure(self.programs.is_transactional(client), || format!("`{name}` has no transactional.id"))?;
-        ensure(!self.programs.is_scripted(client), || {
-            format!("the program of `{name}` controls its transactions: wait until it ends, or add a producer")
-        })?;
-        match (command, self.programs.is_in_transaction(client)) {
-            (TransactionControl::Begin, true) => Err(format!("`{name}` already has an open transaction")),
+        ensure(self.scenario.programs.is_transactional(client), || message!("control-not-transactional", name))?;
+        ensure(!self.scenario.programs.is_scripted(client), || message!("control-scripted-transactions", name))?;
+        match (command, self.scenario.programs.is_in_transaction(client)) {
+            (TransactionControl::Begin, true) => Err(message!("control-open-transaction", name)),
             (TransactionControl::Commit | TransactionControl::Abort, false) => {
-                Err(format!("`{name}` has no open transaction"))
+                Err(message!("control-no-transaction", name))
             }
             _ => Ok(()),
         }
@@ -356,30 +303,32 @@ impl Lab {
         let change = BTreeMap::from([(key.to_owned(), value.to_owned())]);
         match target {
             Target::Client { name } => {
-                self.client_named(name)?;
+                self.scenario.client_named(name)?;
                 check_client_key(key)?;
-                self.acknowledgement_of(name).map_or(Ok(()), |_| check_keeps_mode(key))?;
+                self.scenario.acknowledgement_of(name).map_or(Ok(()), |_| check_keeps_mode(key))?;
                 let setting = Setting { client: name.clone(), key: key.to_owned(), value: value.to_owned() };
-                self.check(&setting).map_err(|error| error.why)
+                self.scenario.config_with(&setting).map(|_| ()).map_err(|error| error.why)
             }
             Target::Topic { name } => self.existing_topic(name).and_then(|_| self.check_topic_config(&change)),
             Target::Brokers | Target::Node { .. } => {
-                ensure(!FIXED_NODE_KEYS.contains(&key), || format!("the simulator sets {key}"))?;
+                ensure(!FIXED_NODE_KEYS.contains(&key), || message!("control-fixed-key", key))?;
                 check_partition_count(key, value)?;
                 if let Target::Node { id } = target {
-                    self.node(*id)?;
+                    ensure(self.scenario.cluster.servers().contains_key(id), || message!("no-such-node", id))?;
                 }
                 if BROKER_KEYS.find(key).is_none() {
-                    return Err(format!(
-                        "there is no broker key `{key}`{}",
-                        BROKER_KEYS.nearest(key).map_or_else(String::new, |near| format!(" (did you mean `{near}`?)"))
-                    ));
+                    let unknown = message!("control-no-broker-key", key);
+                    return Err(match BROKER_KEYS.nearest(key) {
+                        Some(nearest) => message!("did-you-mean", message = unknown, nearest),
+                        None => unknown,
+                    });
                 }
-                if self.dynamic_resource(target, key).is_some() {
+                if self.scenario.dynamic_resource(target, key).is_some() {
                     let is_per_broker = *target != Target::Brokers;
                     return self.with_broker_configs(|current| check_broker_change(&change, is_per_broker, current));
                 }
-                let mut nodes = self.experiment().cluster.nodes.iter().filter(|node| target.includes_node(node.id));
+                let mut nodes =
+                    self.scenario.experiment().cluster.nodes.iter().filter(|node| target.includes_node(node.id));
                 nodes.try_for_each(|node| {
                     let mut node = node.clone();
                     node.config.extend(change.clone());

@@ -1,6 +1,7 @@
 //! When a [`NodeCommand`] applies, and which faults implement it.
 
 use crate::experiment::NodeCommand;
+use crate::message::{Message, message};
 use crate::ordered::BTreeSet;
 use crate::sim::{Fault, ProcessId, ProcessState, Verb};
 
@@ -18,31 +19,37 @@ impl NodeCommand {
         }
     }
 
-    /// Why it does not apply to a node in this state, such as `is down`.
+    /// Why it does not apply to a node in this state. `node` is its name, such as `node 1`.
     pub(crate) fn obstacle(
         self,
+        node: &Message,
         state: ProcessState,
         is_shutting_down: bool,
         is_isolated: bool,
-    ) -> Option<&'static str> {
-        let obstacle = match (self, state) {
-            (NodeCommand::Isolate, _) if is_isolated => "is already isolated",
-            (NodeCommand::Reconnect, _) if !is_isolated => "is not isolated",
-            (NodeCommand::Isolate | NodeCommand::Reconnect, _) | (NodeCommand::Start, ProcessState::Down) => "",
-            (_, ProcessState::Down) => "is down",
-            (NodeCommand::Kill | NodeCommand::CutPower, _) | (NodeCommand::Resume, ProcessState::Stopped) => "",
-            (_, ProcessState::Stopped) => "is paused",
-            (_, ProcessState::Booting) => "is starting",
-            (NodeCommand::Resume, _) => "is not paused",
-            (NodeCommand::Start | NodeCommand::ShutDown, _) if is_shutting_down => "is shutting down",
-            (NodeCommand::Start, _) => "is already running",
-            (NodeCommand::Pause | NodeCommand::ShutDown, _) => "",
-        };
-        (!obstacle.is_empty()).then_some(obstacle)
+    ) -> Option<Message> {
+        Some(match (self, state) {
+            (NodeCommand::Isolate, _) if is_isolated => message!("node-is-isolated", node),
+            (NodeCommand::Reconnect, _) if !is_isolated => message!("node-is-not-isolated", node),
+            (NodeCommand::Isolate | NodeCommand::Reconnect, _) | (NodeCommand::Start, ProcessState::Down) => {
+                return None;
+            }
+            (_, ProcessState::Down) => message!("node-is-down", node),
+            (NodeCommand::Kill | NodeCommand::CutPower, _) | (NodeCommand::Resume, ProcessState::Stopped) => {
+                return None;
+            }
+            (_, ProcessState::Stopped) => message!("node-is-paused", node),
+            (_, ProcessState::Booting) => message!("node-is-starting", node),
+            (NodeCommand::Resume, _) => message!("node-is-not-paused", node),
+            (NodeCommand::Start | NodeCommand::ShutDown, _) if is_shutting_down => {
+                message!("node-is-shutting-down", node)
+            }
+            (NodeCommand::Start, _) => message!("node-is-running", node),
+            (NodeCommand::Pause | NodeCommand::ShutDown, _) => return None,
+        })
     }
 
     /// The faults to inject. `all` are the processes of the world. Updates the set of `isolated` ones.
-    pub(crate) fn faults(
+    pub(super) fn faults(
         self,
         process: ProcessId,
         all: impl Iterator<Item = ProcessId>,

@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use regex_lite::Regex;
 
 use super::check_length;
+use crate::message::{Message, message};
 use crate::ordered::BTreeMap;
 
 /// Name, options without a value, options with one, and the usage for an error.
@@ -60,17 +61,17 @@ pub struct Filter {
 
 impl Filter {
     /// `None` if `name` is no filter. Also returns the files that it reads in place of its input.
-    pub fn new(name: &str, args: &[String]) -> Option<Result<(Filter, Vec<String>), String>> {
+    pub fn new(name: &str, args: &[String]) -> Option<Result<(Filter, Vec<String>), Message>> {
         let (_, switches, with_value, usage) = FILTERS.into_iter().find(|(known, ..)| *known == name)?;
         let parsed = parse_options(args, switches, with_value).and_then(|(options, mut operands)| {
             let kind = Kind::new(name, &options, &mut operands)?;
             Some((Filter { kind, options, ..Filter::default() }, operands))
         });
-        Some(parsed.ok_or_else(|| format!("this console has only `{usage}`")))
+        Some(parsed.ok_or_else(|| message!("sh-only", usage)))
     }
 
     /// Returns the output.
-    pub fn write(&mut self, input: &str) -> Result<String, String> {
+    pub fn write(&mut self, input: &str) -> Result<String, Message> {
         if matches!(self.kind, Kind::Copy) {
             return Ok(input.to_owned());
         }

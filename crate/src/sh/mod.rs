@@ -12,15 +12,16 @@ mod word;
 pub use self::filter::{FILTERS, Filter};
 pub use self::parser::{SyntaxError, parse};
 pub use self::prompt::without_prompt;
-pub use self::text::{echo, printf, seq};
+pub use self::text::{echo, printf, seq, unescape};
 pub use self::word::{Field, Scope, Word, is_name, quote};
+use crate::message::{Message, message};
 
 /// Of a file, a variable, an argument, and the text that a pipe or a filter holds.
 pub const TEXT_BYTES_MAX: usize = 128 << 10;
 
-pub fn check_length(bytes: usize) -> Result<(), String> {
+pub fn check_length(bytes: usize) -> Result<(), Message> {
     if bytes > TEXT_BYTES_MAX {
-        return Err(format!("a file, pipe or variable is limited to {} KiB here: use less text", TEXT_BYTES_MAX >> 10));
+        return Err(message!("sh-text-limit", max = TEXT_BYTES_MAX >> 10));
     }
     Ok(())
 }

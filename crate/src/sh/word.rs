@@ -1,6 +1,7 @@
 //! Words, and their expansion into a command's arguments.
 
 use super::check_length;
+use crate::message::Message;
 
 #[derive(Debug, Clone, Default)]
 pub struct Word {
@@ -76,7 +77,7 @@ impl Word {
     }
 
     /// Unquoted values are split at white space.
-    pub fn fields(&self, scope: &mut dyn Scope) -> Result<Vec<Field>, String> {
+    pub fn fields(&self, scope: &mut dyn Scope) -> Result<Vec<Field>, Message> {
         if let Some((first, last)) = self.number_range() {
             let numbers = super::seq(&[first.to_owned(), last.to_owned()])?;
             return Ok(numbers.lines().map(Field::new).collect());
@@ -89,7 +90,7 @@ impl Word {
     }
 
     /// For an assignment or a redirection, where nothing is split.
-    pub fn value(&self, scope: &mut dyn Scope) -> Result<String, String> {
+    pub fn value(&self, scope: &mut dyn Scope) -> Result<String, Message> {
         Ok(self.expand(scope, false)?.concat())
     }
 
@@ -99,7 +100,7 @@ impl Word {
         (first.parse::<i64>().ok()? <= last.parse().ok()?).then_some((first, last))
     }
 
-    fn expand(&self, scope: &mut dyn Scope, splits: bool) -> Result<Vec<String>, String> {
+    fn expand(&self, scope: &mut dyn Scope, splits: bool) -> Result<Vec<String>, Message> {
         let (mut values, mut current, mut bytes) = (Vec::new(), None::<String>, 0);
         for part in &self.parts {
             let (text, is_quoted) = match part {

@@ -77,8 +77,8 @@ fn zookeepers_client_is_explained() {
 #[test]
 fn a_correction_changes_the_failed_command_and_not_an_earlier_copy_of_its_text() {
     for (command, offer) in [
-        ("echo less | less", "echo less"),
-        ("bash -c 'echo less | less'", "bash -c 'echo less'"),
+        ("echo rev | rev", "echo rev"),
+        ("bash -c 'echo rev | rev'", "bash -c 'echo rev'"),
         (
             "(echo kafka-topics --list; kafka-topics --list)",
             "(echo kafka-topics --list; kafka-topics --bootstrap-server localhost:9092 --list)",
@@ -86,4 +86,31 @@ fn a_correction_changes_the_failed_command_and_not_an_earlier_copy_of_its_text()
     ] {
         assert_eq!(after("playground-single", command).lines(0, Offer), [offer]);
     }
+}
+
+/// The first terminal's lines of one kind, as a Chinese page shows them.
+fn in_chinese(playground: &Playground, kind: &str) -> Vec<String> {
+    let terminal = serde_json::to_value(playground.0.terminal(0).unwrap()).unwrap();
+    let lines = terminal["lines"].as_array().unwrap().iter().filter(|line| line["kind"] == kind);
+    lines.map(|line| line["message"]["zh"].as_str().or(line["text"].as_str()).unwrap().to_owned()).collect()
+}
+
+#[test]
+fn the_hint_about_a_share_group_has_a_chinese_text() {
+    let mut playground =
+        after("playground-share", "sleep 3; kafka-consumer-groups.sh BOOTSTRAP --describe --group packers");
+    assert_eq!(
+        in_chinese(playground.wait(3_000), "hint"),
+        ["这是共享组：请使用 `kafka-share-groups` 和 `kafka-console-share-consumer`"]
+    );
+}
+
+#[test]
+fn a_tools_own_remark_is_translated_but_not_in_a_file() {
+    let playground = after("playground-single", "kafka-topics --zookeeper zk:2181 --list");
+    let errors = in_chinese(&playground, "stderr").concat();
+    assert!(errors.contains("not a recognized option") && errors.contains("已不再使用 ZooKeeper"), "{errors}");
+
+    let playground = after("playground-single", "kafka-topics --zookeeper zk:2181 --list 2> errors; cat errors");
+    assert!(in_chinese(&playground, "stdout").concat().contains("Kafka 4 has no ZooKeeper"));
 }

@@ -4,7 +4,7 @@ import type { TerminalView } from "../engine/index.js";
 import type { StepConsole } from "./console.js";
 
 /** `running` holds until the block's last command has ended. `prompt` is empty unless a tool waits for a line. */
-export type BlockOutput = TerminalView;
+export type BlockOutput = Omit<TerminalView, "state">;
 
 export interface BlockListener {
   show(output: BlockOutput): void;
@@ -38,9 +38,7 @@ export class Blocks {
 
   /** Undefined if no terminal is free. The first is left to the reader. */
   start(console: StepConsole, commands: string, listener: BlockListener): BlockRun | undefined {
-    const isFree = ({ running }: TerminalView, id: number): boolean =>
-      id > 0 && !running && !this.#running.has(id) && !console.hasPending(id);
-    const free = console.views.flatMap((view, id) => (isFree(view, id) ? id : []));
+    const free = [...console.views.keys()].filter((id) => id > 0 && !this.#running.has(id) && console.isFree(id));
     const terminal = free.find((id) => this.#used.has(id) || console.views[id]?.lines.length === 0) ?? free.at(-1);
     if (terminal === undefined) return undefined;
     const block = { listener, shown: { lines: [], running: true, prompt: "" }, commands, isStopping: false };

@@ -97,10 +97,12 @@ export class StepConsole extends LitElement {
     return true;
   }
 
+  isFree(terminal: number): boolean {
+    return this.#views[terminal]?.state === "ready" && !this.#views[terminal].editing && !this.hasPending(terminal);
+  }
+
   get #freeTerminal(): number | undefined {
-    const isFree = (id: number): boolean =>
-      this.#views[id]?.prompt === "$ " && !this.#views[id].editing && !this.hasPending(id);
-    return [this.selected, ...this.#views.keys()].find(isFree);
+    return [this.selected, ...this.#views.keys()].find((id) => this.isFree(id));
   }
 
   discard(terminal: number): void {
@@ -109,7 +111,7 @@ export class StepConsole extends LitElement {
   }
 
   signal(terminal: number, signal: Signal): void {
-    if (this.#views[terminal]?.prompt !== "$ " || this.#views[terminal].editing)
+    if (this.#views[terminal]?.state !== "ready" || this.#views[terminal].editing)
       command(this, { do: "apply", action: { kind: "signal", terminal, signal } });
   }
 

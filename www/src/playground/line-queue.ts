@@ -14,13 +14,10 @@ interface Waiting extends PastedLine {
 /** Why the first line of a terminal is not sent. */
 export type Obstacle = "running" | "producer" | "no-producer";
 
-/** The prompts of a command that is not complete, and of a producer. */
-const [CONTINUING, PRODUCING] = ["> ", ">"];
-
-function obstacleOf({ line, origin, kind }: Waiting, { running, prompt, editing }: TerminalView): Obstacle | undefined {
-  if (origin === "urgent" || kind === "output" || prompt === CONTINUING) return undefined;
-  if (editing || (running && prompt === "")) return "running";
-  if (running) return isCommand(line) ? "producer" : undefined;
+function obstacleOf({ line, origin, kind }: Waiting, { state, editing }: TerminalView): Obstacle | undefined {
+  if (origin === "urgent" || kind === "output" || state === "continuing") return undefined;
+  if (editing || state === "busy") return "running";
+  if (state === "producing") return isCommand(line) ? "producer" : undefined;
   return kind === "record" ? "no-producer" : undefined;
 }
 
@@ -44,7 +41,7 @@ export class LineQueue {
     const lines: PastedLine[] =
       origin === "urgent"
         ? [{ line: text, kind: "input", hasPrompts: false }]
-        : readTranscript(text, view.prompt === PRODUCING);
+        : readTranscript(text, view.state === "producing");
     const added = lines.map((line) => ({ ...line, terminal, origin }));
     this.skipped = 0;
     const isHeld = (this.obstacle(terminal, view) ?? "running") !== "running";
@@ -77,7 +74,7 @@ export class LineQueue {
         this.#waiting.splice(this.#waiting.indexOf(first), 1);
         if (isInterrupt(line) && view.running) return endOfInput;
         if (obstacle || isInterrupt(line)) continue;
-        const continues = view.prompt === CONTINUING;
+        const continues = view.state === "continuing";
         if (kind !== "output" || continues) {
           const hasPrompt = continues ? hasPrompts : kind === "record";
           return { kind: "console", terminal, line: hasPrompt ? withoutInputPrompt(line) : line };

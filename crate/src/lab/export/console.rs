@@ -1,8 +1,8 @@
 //! Console commands as the controls that have the same effect.
 
 use super::{Export, free_name};
-use crate::experiment::{Acknowledgement, Client, ClientCommand, ClientKind, Control, Member, Target};
-use crate::lab::{Arguments, ConsoleEvent, ConsoleEventKind};
+use crate::console::{Arguments, ConsoleEvent, ConsoleEventKind};
+use crate::experiment::{Acknowledgement, Client, ClientCommand, ClientKind, Control, Target};
 use crate::node::Duration;
 use crate::ordered::BTreeMap;
 use crate::tools::ToolKind;
@@ -40,7 +40,7 @@ impl ToolClient {
 impl Export<'_> {
     /// Adds what the console's commands have done up to this instant.
     pub(super) fn add_console_events(&mut self, until: Duration) {
-        let history = self.lab.console_history();
+        let history = self.lab.console.history();
         while let Some(event) = history.get(self.consoles.added).filter(|event| event.at <= until) {
             self.consoles.added += 1;
             for control in self.translate_console(event) {
@@ -71,7 +71,7 @@ impl Export<'_> {
 
     /// Whether the tool that has just started exits with an error, before it has read anything.
     fn has_failed(&self, terminal: usize) -> bool {
-        let (past, later) = self.lab.console_history().split_at(self.consoles.added);
+        let (past, later) = self.lab.console.history().split_at(self.consoles.added);
         let is_later = |event: &ConsoleEvent| past.last().is_some_and(|start| event.at > start.at);
         let mut own = later.iter().filter(|event| event.terminal == terminal);
         let next = own.find(|event| matches!(event.kind, ConsoleEventKind::Exited(_)) || is_later(event));
@@ -158,7 +158,7 @@ impl Export<'_> {
             }
             _ => return None,
         };
-        Member::client(&self.experiment, &client).ok()?;
+        self.experiment.simulated_client_config(&client).ok()?;
         self.consoles.clients.insert(terminal, ToolClient { name, input: tool_input });
         Some(vec![control])
     }

@@ -11,12 +11,11 @@ use self::console::Consoles;
 use self::faults::NodeFaults;
 use self::script::{ON_ERROR, Script};
 use super::Lab;
-use super::consumer_source;
-use crate::experiment::member::INTERNAL_TOPIC_KEYS;
+use super::added_clients::consumer_source;
 use crate::experiment::writer::{duration, word};
 use crate::experiment::{
-    Client, ClientKind, Control, Expected, Experiment, Fact, FactKind, Focus, NodeCommand, Presentation, Source,
-    Stream, Target, Text, Topic,
+    Client, ClientKind, Control, Expected, Experiment, Fact, FactKind, Focus, INTERNAL_TOPIC_KEYS, NodeCommand,
+    Presentation, Source, Stream, Target, Text, Topic,
 };
 use crate::node::{ConfigResource, Duration};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -251,7 +250,7 @@ impl<'a> Export<'a> {
 
     fn configure(&mut self, at: Duration, target: &Target, key: &str, value: &str) -> Result<(), String> {
         let change = format!("{key}={}", word(value));
-        match (target, self.lab.dynamic_resource(target, key)) {
+        match (target, self.lab.scenario.dynamic_resource(target, key)) {
             (Target::Client { name }, _) => {
                 let now = self.moment(at);
                 self.script(name, at, &format!("set {change} on"))?.configure(&now, key, value);

@@ -7,23 +7,22 @@ use std::ops::Range;
 
 use super::word::{Part, Word, is_name};
 use super::{Command, Operation, Redirection, Script, Statement, base_name, without_prompt};
+use crate::message::{Message, message};
 
 /// Of substitutions, loops and groups.
 const DEPTH_MAX: usize = 8;
-
-const ONLY_FOR: &str = "use `&&`, `||`, or a loop such as `for i in $(seq 1 10); do echo $i; done`";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SyntaxError {
     /// The command continues on the next line.
     Incomplete,
-    Invalid(String),
+    Invalid(Message),
 }
 
 type Parsed<T = ()> = Result<T, SyntaxError>;
 
-fn unsupported<T>(what: &str, advice: &str) -> Parsed<T> {
-    Err(SyntaxError::Invalid(format!("this console does not have `{what}`: {advice}")))
+fn unsupported<T>(what: &str, advice: Message) -> Parsed<T> {
+    Err(SyntaxError::Invalid(message!("sh-unsupported", what, advice)))
 }
 
 #[derive(Default)]
@@ -84,10 +83,7 @@ impl Parser {
     fn unexpected<T>(&self) -> Parsed<T> {
         Err(match self.rest().split_whitespace().next() {
             _ if self.rest().is_empty() => SyntaxError::Incomplete,
-            token => SyntaxError::Invalid(format!(
-                "syntax error near `{}`: put text with `|&;<>()` in quotes",
-                token.unwrap_or("newline")
-            )),
+            token => SyntaxError::Invalid(message!("sh-syntax-error", token = token.unwrap_or("newline"))),
         })
     }
 
@@ -103,7 +99,7 @@ impl Parser {
     /// Parses what `parse` reads as part of a construct.
     fn nested<T>(&mut self, is_in_parentheses: bool, parse: impl FnOnce(&mut Parser) -> Parsed<T>) -> Parsed<T> {
         if self.depth == DEPTH_MAX {
-            return Err(SyntaxError::Invalid(format!("commands are limited to {DEPTH_MAX} levels of nesting here")));
+            return Err(SyntaxError::Invalid(message!("sh-nesting-limit", max = DEPTH_MAX)));
         }
         let outer = std::mem::replace(&mut self.is_in_parentheses, is_in_parentheses);
         self.depth += 1;
@@ -118,9 +114,7 @@ impl Parser {
             self.source.origin.and_then(|outer| Some(outer + self.source.text[..self.source.at].rfind(&text)?));
         let outer = std::mem::replace(&mut self.source, Source { text, origin, ..Source::default() });
         let parsed = self.nested(false, parse).map_err(|error| match error {
-            SyntaxError::Incomplete => {
-                SyntaxError::Invalid("a quote or bracket inside this command is not closed".into())
-            }
+            SyntaxError::Incomplete => SyntaxError::Invalid(message!("sh-not-closed")),
             error => error,
         });
         self.source = outer;
@@ -233,9 +227,7 @@ impl Parser {
     fn only_pipeline_since(&mut self, start: usize, redirections: Vec<Redirection>) -> Parsed<Vec<Command>> {
         let others = self.script[start..].iter().filter(|operation| !matches!(operation, Operation::Jump(_))).count();
         let (1, Some(Operation::Pipeline(mut commands))) = (others, self.script.pop()) else {
-            return Err(SyntaxError::Invalid(
-                "a loop or a group of commands cannot read input here: use one command".into(),
-            ));
+            return Err(SyntaxError::Invalid(message!("sh-group-input")));
         };
         for redirection in redirections {
             let command = if redirection.is_input() { commands.first_mut() } else { commands.last_mut() };
@@ -248,10 +240,10 @@ impl Parser {
     fn compound(&mut self) -> Parsed<bool> {
         if let Some(keyword) = ["if", "while", "until", "case", "function"].iter().find(|word| self.is_at_keyword(word))
         {
-            return unsupported(keyword, ONLY_FOR);
+            return unsupported(keyword, message!("sh-use-for"));
         }
         if self.rest().starts_with("for((") || self.rest().starts_with("for ((") {
-            return unsupported("for ((…))", ONLY_FOR);
+            return unsupported("for ((…))", message!("sh-use-for"));
         }
         if self.keyword("for") {
             self.nested(self.is_in_parentheses, Parser::for_loop)?;
@@ -269,7 +261,7 @@ impl Parser {
         let variable = self.word()?.map(|word| word.source).unwrap_or_default();
         self.skip_blanks()?;
         if !is_name(&variable) || !self.keyword("in") {
-            return unsupported("for", ONLY_FOR);
+            return unsupported("for", message!("sh-use-for"));
         }
         let mut values = Vec::new();
         while let Some(word) = self.word()? {

@@ -1,6 +1,7 @@
 //! Reads redirections and here-documents.
 
 use super::{Parsed, Parser, Source, SyntaxError, unsupported};
+use crate::message::message;
 use crate::sh::{Command, Redirection, Stream, Word};
 
 impl Parser {
@@ -19,7 +20,7 @@ impl Parser {
         } else if self.eat("<<") {
             Redirection::Text(self.here_document()?)
         } else if self.rest().starts_with("<(") {
-            return unsupported("<(…)", "write the text to a file first");
+            return unsupported("<(…)", message!("sh-use-file"));
         } else if self.eat("<") {
             Redirection::Input(self.operand()?)
         } else {
@@ -36,7 +37,7 @@ impl Parser {
     }
 
     fn operand(&mut self) -> Parsed<Word> {
-        self.word()?.ok_or_else(|| SyntaxError::Invalid("a file name must follow `<` or `>`".into()))
+        self.word()?.ok_or_else(|| SyntaxError::Invalid(message!("sh-missing-file-name")))
     }
 
     /// Reads ahead to the lines after this one.

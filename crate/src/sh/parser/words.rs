@@ -1,6 +1,7 @@
 //! Reads words. Beside the POSIX forms it accepts what web pages, cmd and PowerShell make of a command.
 
 use super::{Parsed, Parser, SyntaxError, unsupported};
+use crate::message::message;
 use crate::sh::word::{Part, Word, is_name};
 
 /// At the end of a line, these continue it in sh, cmd and PowerShell.
@@ -149,7 +150,7 @@ impl Parser {
     /// Whether a variable or a command substitution came next.
     fn expansion(&mut self, word: &mut Word, is_quoted: bool) -> Parsed<bool> {
         if self.rest().starts_with("$((") {
-            return unsupported("$((…))", "write the number, or count with `seq`");
+            return unsupported("$((…))", message!("sh-use-seq"));
         }
         let has_backticks = self.rest().strip_prefix('`').is_some_and(|after| after.contains('`'));
         let part = if self.eat("$(") {

@@ -1,0 +1,13 @@
+sh-usage = usage: `{ $usage }`
+sh-text-limit = a file, pipe or variable is limited to { $max } KiB here: use less text
+sh-only = this console has only `{ $usage }`
+sh-printf-conversions = `printf` has only the conversions `%s` and `%d` here
+sh-unsupported = this console does not have `{ $what }`: { $advice }
+sh-use-for = use `&&`, `||`, or a loop such as `for i in $(seq 1 10); do echo $i; done`
+sh-use-file = write the text to a file first
+sh-use-seq = write the number, or count with `seq`
+sh-syntax-error = syntax error near `{ $token }`: put text with `|&;<>()` in quotes
+sh-nesting-limit = commands are limited to { $max } levels of nesting here
+sh-not-closed = a quote or bracket inside this command is not closed
+sh-group-input = a loop or a group of commands cannot read input here: use one command
+sh-missing-file-name = a file name must follow `<` or `>`

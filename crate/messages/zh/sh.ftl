@@ -1,0 +1,13 @@
+sh-usage = 用法：`{ $usage }`
+sh-text-limit = 这里的文件、管道和变量最多 { $max } KiB：请减少文本
+sh-only = 终端只支持 `{ $usage }`
+sh-printf-conversions = 这里的 `printf` 只支持 `%s` 和 `%d`
+sh-unsupported = 终端不支持 `{ $what }`：{ $advice }
+sh-use-for = 可以用 `&&`、`||`，或者 `for i in $(seq 1 10); do echo $i; done` 这样的循环
+sh-use-file = 请先把文本写入文件
+sh-use-seq = 请直接写数字，或用 `seq` 计数
+sh-syntax-error = `{ $token }` 附近有语法错误：含有 `|&;<>()` 的文本要加引号
+sh-nesting-limit = 命令最多嵌套 { $max } 层
+sh-not-closed = 命令里有引号或括号没有闭合
+sh-group-input = 这里的循环和命令组不能读取输入：请只用一条命令
+sh-missing-file-name = `<` 和 `>` 后面要有文件名

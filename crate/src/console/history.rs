@@ -1,0 +1,40 @@
+//! What the commands did to the cluster, for the export of a run.
+
+use std::sync::Arc;
+
+use crate::experiment::Control;
+use crate::node::Duration;
+use crate::tools::ToolKind;
+
+#[derive(Debug)]
+pub(crate) struct ConsoleEvent {
+    pub at: Duration,
+    pub terminal: usize,
+    pub kind: ConsoleEventKind,
+}
+
+#[derive(Debug)]
+pub(crate) enum ConsoleEventKind {
+    Started {
+        kind: ToolKind,
+        args: Vec<String>,
+        source: String,
+    },
+    /// Lines of a tool's standard input.
+    Input(String),
+    Exited(i32),
+    Control(Control),
+}
+
+#[derive(Clone, Default)]
+pub(super) struct History(Arc<Vec<Arc<ConsoleEvent>>>);
+
+impl History {
+    pub fn events(&self) -> &[Arc<ConsoleEvent>] {
+        &self.0
+    }
+
+    pub fn record(&mut self, at: Duration, terminal: usize, kind: ConsoleEventKind) {
+        Arc::make_mut(&mut self.0).push(Arc::new(ConsoleEvent { at, terminal, kind }));
+    }
+}

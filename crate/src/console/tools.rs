@@ -1,0 +1,61 @@
+//! Starts one of Kafka's tools in a terminal, with its files and its input.
+
+use super::commands::Call;
+use super::job::Shell;
+use super::outcome::{Done, Outcome};
+use super::{Arguments, Check, ConsoleEventKind, Process};
+use crate::node::ConsoleInput;
+use crate::pasted::with_line_feeds;
+use crate::tools::{Environment, STDIN, ToolKind};
+
+impl Shell<'_> {
+    pub fn start_tool(&mut self, call: &Call<'_>, kind: ToolKind) -> Done {
+        self.check_tool_limits(kind, &Arguments::new(call.args))?;
+        let (mut environment, mut outcome) = (Environment::new(0), Outcome::default());
+        environment.bootstrap = Some(self.cluster.experiment().simulated_bootstrap());
+        environment.is_simulated = true;
+        for (file_kind, path) in kind.files(call.args) {
+            let text = if path == STDIN {
+                call.input.map(str::to_owned)
+            } else {
+                self.console.files.text_of(self.cluster, &path, &mut outcome)
+            };
+            if let Some(text) = text {
+                environment.add_file(file_kind, path, &text)?;
+            }
+        }
+        self.start_process(Process::tool(kind, call.args.to_vec(), environment));
+        self.job.reads_terminal = call.input.is_none() && kind.reads_input(call.args);
+        self.record(ConsoleEventKind::Started { kind, args: call.args.to_vec(), source: call.source.to_owned() });
+        if let Some(text) = call.input {
+            // For kcat, a CR is part of the record.
+            let text = if kind == ToolKind::ConsoleProducer { &with_line_feeds(text) } else { text };
+            self.console.give_lines(self.cluster, call.terminal, text, call.event);
+            self.give_input(ConsoleInput::EndOfInput);
+        }
+        Ok(outcome)
+    }
+
+    pub fn start_process(&mut self, process: Process) {
+        self.job.has_process = true;
+        self.console.terminals[self.terminal].start(self.cluster, self.terminal, process, self.event);
+    }
+
+    pub fn give_input(&mut self, input: ConsoleInput) {
+        self.console.terminals[self.terminal].give_input(self.cluster, input, self.event);
+    }
+
+    pub fn record(&mut self, kind: ConsoleEventKind) {
+        self.console.history.record(self.cluster.elapsed(), self.terminal, kind);
+    }
+
+    /// The limit on partitions also holds for `kafka-topics`.
+    fn check_tool_limits(&self, kind: ToolKind, arguments: &Arguments) -> Check {
+        let assigned =
+            arguments.abbreviated("replica-assignment", 4).map(|assignment| assignment.split(',').count() as i64);
+        let wanted = assigned.max(arguments.abbreviated("partitions", 1).and_then(|count| count.parse().ok()));
+        let (ToolKind::Topics, Some(wanted)) = (kind, wanted) else { return Ok(()) };
+        let existing = arguments.value("topic").and_then(|topic| self.cluster.partition_count(topic)).unwrap_or(0);
+        self.cluster.check_more_partitions(wanted.saturating_sub(existing.into()).max(0))
+    }
+}

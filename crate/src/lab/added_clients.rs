@@ -1,0 +1,63 @@
+//! The settings and programs of the consumers that the reader adds.
+
+use crate::config::GROUP_KEYS;
+use crate::console::Check;
+use crate::experiment::{Acknowledgement, Client, ClientKind};
+use crate::ordered::BTreeMap;
+use crate::script::Names;
+use crate::script::program::Program;
+
+pub(super) const ACKNOWLEDGEMENT_MODE: &str = "share.acknowledgement.mode";
+
+impl Client {
+    pub(super) fn group_member(name: &str, group: &str, config: &BTreeMap<String, String>) -> Client {
+        let mut config = config.clone();
+        config.insert("group.id".to_owned(), group.to_owned());
+        Client { name: name.to_owned(), kind: ClientKind::Consumer, config }
+    }
+
+    /// The client, and the settings that belong to its group.
+    pub(super) fn share_member(
+        name: &str,
+        group: &str,
+        acknowledgement: Acknowledgement,
+        config: &BTreeMap<String, String>,
+    ) -> (Client, Vec<(String, String)>) {
+        let mut client = Client { kind: ClientKind::ShareConsumer, ..Client::group_member(name, group, config) };
+        let group_keys = config.keys().filter(|key| GROUP_KEYS.find(key).is_some());
+        let of_group = group_keys.filter_map(|key| Some((key.clone(), client.config.remove(key)?))).collect();
+        let mode = if acknowledgement == Acknowledgement::Implicit { "implicit" } else { "explicit" };
+        client.config.insert(ACKNOWLEDGEMENT_MODE.to_owned(), mode.to_owned());
+        (client, of_group)
+    }
+}
+
+impl Acknowledgement {
+    /// The text of an added share consumer's program.
+    pub(super) fn source(self, topics: &[String]) -> String {
+        let source = consumer_source(topics, &BTreeMap::new());
+        if self == Acknowledgement::Implicit { source } else { format!("{source}\n    acknowledge({})", self.name()) }
+    }
+}
+
+pub(super) fn commits_manually(config: &BTreeMap<String, String>) -> bool {
+    config.get("enable.auto.commit").is_some_and(|value| value.trim().eq_ignore_ascii_case("false"))
+}
+
+/// The text of an added consumer's program. It commits after each poll unless the client does that by itself.
+pub(super) fn consumer_source(topics: &[String], config: &BTreeMap<String, String>) -> String {
+    let commit =
+        if commits_manually(config) { "\n  commit_sync\n    on error: print \"{class}: {message}\"" } else { "" };
+    format!("subscribe({})\nrepeat forever:\n  poll 500 ms\n  for each record:\n    handle{commit}", topics.join(", "))
+}
+
+/// Whether a control may replace the program with another one of ours. An experiment file can have such a program too.
+/// Equal steps would not suffice, because the replacement would discard an author's comments and layout.
+pub(super) fn is_unedited(program: &Program, source: &str) -> bool {
+    program.lines.join("\n") == source
+}
+
+pub(super) fn consumer_program(name: &str, kind: ClientKind, topics: &[String], source: &str) -> Check<Program> {
+    let names = Names { topics: topics.iter().map(|topic| (topic.as_str(), 1)).collect(), ..Names::default() };
+    Program::parse(name, kind, source, &names).map_err(|error| error.message)
+}

@@ -1,0 +1,170 @@
+//! The simulated cluster: its world, and which of the processes are nodes and clients.
+
+use super::Member;
+use crate::console::Check;
+use crate::disk::MemoryDisk;
+use crate::experiment::{Client, Experiment, InvalidConfig, NodeCommand, ServerNode};
+use crate::gateway::Gateway;
+use crate::gateway::real_client::FrameObserver;
+use crate::message::message;
+use crate::metadata::MetadataImage;
+use crate::node::{Causes, Duration, EventId, Instant};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::runner::ProcessIds;
+use crate::server::Server;
+use crate::sim::{Fault, ProcessId, ProcessSpec, ProcessState, World, WorldSetup};
+
+#[derive(Clone)]
+pub(super) struct Cluster {
+    pub world: World<Member>,
+    /// Node id → its process.
+    servers: BTreeMap<i32, ProcessId>,
+    /// Parallel to [`Experiment::clients`].
+    clients: Vec<ProcessId>,
+    /// The nodes that the reader has cut off from every other process.
+    isolated: BTreeSet<ProcessId>,
+    /// The nodes that have new static settings for their next start.
+    reconfigured_nodes: BTreeSet<i32>,
+}
+
+impl Cluster {
+    /// The nodes start with the first events. The clients are not started.
+    pub fn new(
+        experiment: &Experiment,
+        setup: WorldSetup,
+        server_spec: fn(&str) -> ProcessSpec,
+    ) -> Result<Cluster, InvalidConfig> {
+        let mut world = World::new(setup);
+        let mut servers = BTreeMap::new();
+        for node in &experiment.cluster.nodes {
+            let process = world.add(server_spec(&node.host()), Member::for_node(experiment, node)?);
+            servers.insert(node.id, process);
+            world.fault(Instant::ZERO, Fault::Start { process, boot: Duration::ZERO }, None);
+        }
+        let mut clients = Vec::new();
+        for client in &experiment.clients {
+            clients.push(world.add(ProcessSpec::named(&client.name), Member::for_client(experiment, client)?));
+        }
+        Ok(Cluster { world, servers, clients, isolated: BTreeSet::new(), reconfigured_nodes: BTreeSet::new() })
+    }
+
+    pub fn servers(&self) -> &BTreeMap<i32, ProcessId> {
+        &self.servers
+    }
+
+    pub fn clients(&self) -> &[ProcessId] {
+        &self.clients
+    }
+
+    pub fn process_ids(&self) -> ProcessIds<'_> {
+        ProcessIds { servers: &self.servers, clients: &self.clients }
+    }
+
+    pub fn client_of(&self, process: ProcessId) -> Option<usize> {
+        self.clients.iter().position(|client| *client == process)
+    }
+
+    pub fn node_of(&self, process: ProcessId) -> Option<i32> {
+        self.servers.iter().find(|(_, server)| **server == process).map(|(node, _)| *node)
+    }
+
+    /// Also those that are down.
+    pub fn server_machines(&self) -> impl Iterator<Item = &Server<MemoryDisk>> {
+        self.servers.values().filter_map(|process| self.world.machine(*process)?.as_server())
+    }
+
+    /// `None` unless the process stands for the real clients with one `client.id`.
+    pub fn frame_observer(&self, process: ProcessId) -> Option<&FrameObserver> {
+        self.world.machine(process)?.as_gateway()?.observer.as_ref()
+    }
+
+    pub fn gateway_mut(&mut self, process: ProcessId) -> Option<&mut Gateway> {
+        self.world.machine_mut(process)?.as_gateway_mut()
+    }
+
+    /// The newest metadata that any node has.
+    pub fn metadata(&self) -> Option<&MetadataImage> {
+        self.server_machines().filter_map(|server| server.metadata()).max_by_key(|image| image.end_offset)
+    }
+
+    /// The number of files on all disks, and their bytes.
+    pub fn disk_usage(&self) -> (usize, u64) {
+        let disks = self.server_machines().map(|server| server.disk().usage());
+        disks.fold((0, 0), |(files, bytes), disk| (files + disk.0, bytes + disk.1))
+    }
+
+    pub fn apply_memory_limits(&mut self) {
+        for server in self.servers.values() {
+            if let Some(Member::Server(server)) = self.world.machine_mut(*server) {
+                server.apply_memory_limit();
+            }
+        }
+    }
+
+    pub fn inject(&mut self, fault: Fault, event: EventId) {
+        self.world.fault(self.world.now(), fault, Some(event.into()));
+    }
+
+    /// Adds a process, which is cut off from the isolated nodes like every other.
+    pub fn add_process(&mut self, spec: ProcessSpec, member: Member, cause: Option<EventId>) -> ProcessId {
+        let process = self.world.add(spec, member);
+        for node in &self.isolated {
+            let cut = Fault::CutLink { between: (*node, process), one_way: false };
+            self.world.fault(self.world.now(), cut, cause.map(Causes::from));
+        }
+        process
+    }
+
+    pub fn start_node(&mut self, experiment: &Experiment, node: &ServerNode, event: EventId) -> Check {
+        let member = Member::for_node(experiment, node).map_err(|error| error.why)?;
+        let process = self.add_process(ProcessSpec::named(&node.host()), member, Some(event));
+        self.servers.insert(node.id, process);
+        self.inject(Fault::Start { process, boot: Duration::ZERO }, event);
+        Ok(())
+    }
+
+    pub fn add_client(&mut self, experiment: &Experiment, client: &Client, event: EventId) -> Check {
+        let member = Member::for_client(experiment, client).map_err(|error| error.why)?;
+        let process = self.add_process(ProcessSpec::named(&client.name), member, Some(event));
+        self.clients.push(process);
+        Ok(())
+    }
+
+    pub fn is_isolated(&self, node: i32) -> bool {
+        self.servers.get(&node).is_some_and(|process| self.isolated.contains(process))
+    }
+
+    pub fn check_node_command(&self, node: i32, command: NodeCommand) -> Check {
+        let process = *self.servers.get(&node).ok_or_else(|| message!("no-such-node", id = node))?;
+        let (state, is_shutting_down) = (self.world.state(process), self.world.is_shutting_down(process));
+        command
+            .obstacle(&message!("file-node", id = node), state, is_shutting_down, self.is_isolated(node))
+            .map_or(Ok(()), Err)
+    }
+
+    pub fn command_node(&mut self, node: i32, command: NodeCommand, event: EventId) {
+        let Some(&process) = self.servers.get(&node) else { return };
+        for fault in command.faults(process, self.world.process_ids(), &mut self.isolated) {
+            self.inject(fault, event);
+        }
+    }
+
+    pub fn mark_reconfigured(&mut self, node: i32) {
+        self.reconfigured_nodes.insert(node);
+    }
+
+    /// Gives a node that is about to boot the static settings that were changed since its last start.
+    pub fn reload_node_config(&mut self, experiment: &Experiment, process: ProcessId) {
+        let Some(id) = self.node_of(process) else { return };
+        if self.world.state(process) != ProcessState::Booting || !self.reconfigured_nodes.remove(&id) {
+            return;
+        }
+        let node = experiment.cluster.nodes.iter().find(|node| node.id == id);
+        let member = node.and_then(|node| Member::for_node(experiment, node).ok());
+        let old = self.world.machine(process).and_then(Member::as_server);
+        if let (Some(Member::Server(mut server)), Some(old)) = (member, old) {
+            *server.disk_mut() = old.disk().clone();
+            self.world.replace_machine(process, Member::Server(server));
+        }
+    }
+}

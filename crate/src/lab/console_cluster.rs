@@ -1,0 +1,99 @@
+//! A scenario as the console sees it.
+
+use super::Member;
+use super::checks::Checks;
+use super::scenario::Scenario;
+use crate::console::{self, Check, NodeStatus, Process};
+use crate::experiment::{Experiment, NodeCommand};
+use crate::metadata::MetadataImage;
+use crate::node::{CallId, Command, ConsoleInput, Duration, EventId, Instant};
+use crate::sim::{Fault, NoTrace, ProcessId, ProcessSpec, ProcessState, Stepped};
+use crate::tools::Tool;
+
+impl console::Cluster for Scenario {
+    fn experiment(&self) -> &Experiment {
+        self.programs.experiment()
+    }
+
+    fn is_hosted(&self) -> bool {
+        self.is_hosted
+    }
+
+    fn now(&self) -> Instant {
+        self.cluster.world.now()
+    }
+
+    fn elapsed(&self) -> Duration {
+        Scenario::elapsed(self)
+    }
+
+    fn nodes(&self) -> Vec<NodeStatus<'_>> {
+        let world = &self.cluster.world;
+        let nodes = self.cluster.servers().iter().filter_map(|(&id, &process)| {
+            Some(NodeStatus {
+                id,
+                process,
+                state: world.state(process),
+                is_shutting_down: world.is_shutting_down(process),
+                last_run: world.runs(process).last(),
+                server: world.machine(process)?.as_server()?,
+            })
+        });
+        nodes.collect()
+    }
+
+    fn command_node(&mut self, node: i32, command: NodeCommand, event: EventId) -> Check {
+        self.cluster.check_node_command(node, command)?;
+        self.cluster.command_node(node, command, event);
+        Ok(())
+    }
+
+    fn add_broker(&mut self, event: EventId) -> Check<i32> {
+        Checks::of(self).check_new_broker()?;
+        self.start_next_broker(event)
+    }
+
+    fn metadata(&self) -> Option<&MetadataImage> {
+        self.cluster.metadata()
+    }
+
+    fn partition_counts(&self) -> Vec<(String, i32)> {
+        self.topics().into_iter().map(|topic| (topic.name, topic.partitions)).collect()
+    }
+
+    fn check_more_partitions(&self, more: i64) -> Check {
+        Checks::of(self).check_more_partitions(more)
+    }
+
+    fn start(&mut self, terminal: usize, previous: Option<ProcessId>, process: Process, event: EventId) -> ProcessId {
+        let member = Member::terminal(process);
+        let process = match previous {
+            Some(process) => {
+                self.cluster.world.replace_machine(process, member);
+                process
+            }
+            None => self.cluster.add_process(ProcessSpec::named(&format!("terminal-{terminal}")), member, Some(event)),
+        };
+        self.cluster.inject(Fault::Start { process, boot: Duration::ZERO }, event);
+        process
+    }
+
+    fn give_input(&mut self, process: ProcessId, input: ConsoleInput, event: EventId) {
+        let world = &mut self.cluster.world;
+        if world.state(process) != ProcessState::Down {
+            world.command(world.now(), process, CallId::NONE, Command::Console(input), Some(event.into()));
+        }
+    }
+
+    fn tool(&self, process: ProcessId) -> Option<&Tool> {
+        self.cluster.world.machine(process)?.as_tool()
+    }
+
+    fn fork(&self) -> Box<dyn console::Cluster> {
+        Box::new(self.clone())
+    }
+
+    fn step_until(&mut self, limit: Instant) -> Option<Stepped> {
+        self.cluster.world.step_until(limit, &mut NoTrace)
+    }
+}

@@ -1,0 +1,263 @@
+//! Connects the programs to the simulated world: the warm-up, their commands and wake-ups, and the experiment's faults.
+
+use std::collections::VecDeque;
+
+use super::Member;
+use super::scenario::Scenario;
+use crate::experiment::{CONTROL_TOKEN, Client, Direction, FaultKind};
+use crate::message::{Message, message};
+use crate::node::{CallId, Causes, Command, Duration, EventId, Instant, Reply};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::runner::{FaultStep, FaultStepKind, Order, ProcessIds, Programs};
+use crate::sim::{Change, Fault, ProcessId, Stepped, Trap};
+
+/// The token of the programs' wake-ups. That of a fault's start is 1 + its index.
+const PROGRAMS: u64 = 0;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Phase {
+    /// The number of servers that are not ready.
+    Servers(usize),
+    /// The number of clients that have not started.
+    Clients(usize),
+    WarmUp,
+    Run,
+}
+
+#[derive(Clone)]
+pub(super) struct Driver {
+    /// The index of the fault behind each of the world's traps.
+    traps: Vec<usize>,
+    phase: Phase,
+    /// Commands that wait for the event of their program line, in order.
+    awaiting_line: VecDeque<Order>,
+    /// The wake-ups that wait in the world's queue.
+    wakes: BTreeSet<Instant>,
+    /// The `Restart` call of each client that is starting.
+    restarting: BTreeMap<usize, CallId>,
+}
+
+impl Driver {
+    /// Sets a trap for each of the experiment's frame faults.
+    pub fn new(Scenario { cluster, programs, .. }: &mut Scenario) -> Driver {
+        let mut traps = Vec::new();
+        for (index, fault) in programs.experiment().faults.iter().enumerate() {
+            let FaultKind::Frame(fault) = &fault.what else { continue };
+            let client = programs.process_of(&fault.client, cluster.process_ids());
+            let (Some(client), Some(server)) = (client, cluster.servers().get(&fault.node).copied()) else { continue };
+            cluster.world.set_trap(Trap {
+                client,
+                server,
+                api_key: fault.api_key,
+                response: fault.direction == Direction::Response,
+                nth: fault.nth,
+                action: fault.action,
+            });
+            traps.push(index);
+        }
+        let phase = Phase::Servers(cluster.servers().len());
+        Driver { traps, phase, awaiting_line: VecDeque::new(), wakes: BTreeSet::new(), restarting: BTreeMap::new() }
+    }
+
+    pub fn is_warm(&self) -> bool {
+        self.phase == Phase::Run
+    }
+
+    /// What the warm-up was still waiting for at its time limit.
+    pub fn missing_after(&self, seconds: u64) -> Message {
+        match self.phase {
+            Phase::Servers(missing) => message!("warm-up-nodes", missing, seconds),
+            Phase::Clients(missing) => message!("warm-up-clients", missing, seconds),
+            Phase::WarmUp | Phase::Run => {
+                message!("warm-up-topics", seconds)
+            }
+        }
+    }
+
+    /// Passes an event's results to the programs. [`Driver::end_event`] must follow, with the same `orders`.
+    pub fn on_event(&mut self, scenario: &mut Scenario, stepped: &Stepped, orders: &mut Vec<Order>) {
+        let Stepped { event, at, ref replies, change } = *stepped;
+        for (process, call, reply) in replies {
+            if let Some(client) = scenario.cluster.client_of(*process) {
+                scenario.programs.reply(at, client, *call, reply, orders);
+            }
+        }
+        match change {
+            Some(Change::Fault(fault)) => self.on_fault(scenario, at, fault),
+            Some(Change::Exited { process, .. }) => {
+                if let Some(node) = scenario.cluster.node_of(process) {
+                    scenario.programs.on_node_stopped(at, node);
+                }
+            }
+            Some(Change::Serving(process)) => self.on_serving(scenario, at, event, process),
+            Some(Change::Booted(process)) => self.on_booted(scenario, process, orders),
+            Some(Change::Woke(PROGRAMS)) => {
+                self.wakes.remove(&at);
+                scenario.programs.tick(at, orders);
+            }
+            Some(Change::Woke(token)) if token != CONTROL_TOKEN && !scenario.is_hosted => {
+                let index = (token - 1) as usize;
+                self.schedule_faults(scenario, Some(event), |programs, ids| programs.start_fault(index, at, ids));
+            }
+            Some(Change::Line { .. }) => {
+                if let Some(order) = self.awaiting_line.pop_front() {
+                    self.deliver(scenario, order, event);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Gives the world the faults that are due, and the programs' commands.
+    pub fn end_event(&mut self, scenario: &mut Scenario, stepped: &Stepped, mut orders: Vec<Order>) {
+        let Stepped { event, at, change, .. } = *stepped;
+        if self.phase == Phase::WarmUp && scenario.programs.is_warm() {
+            self.begin(scenario, at, &mut orders);
+        }
+        // A program may be waiting for a node to stop or to serve.
+        if matches!(change, Some(Change::Fault(_) | Change::Serving(_) | Change::Exited { .. })) {
+            scenario.programs.tick(at, &mut orders);
+        }
+        self.schedule_faults(scenario, Some(event), |programs, ids| programs.due_fault_steps(at, ids));
+        self.submit(scenario, orders, event);
+    }
+
+    fn on_serving(&mut self, scenario: &mut Scenario, at: Instant, event: EventId, process: ProcessId) {
+        if let Some(node) = scenario.cluster.node_of(process) {
+            scenario.programs.on_node_serving(at, node);
+        }
+        if let Phase::Servers(missing) = self.phase {
+            self.phase = Phase::Servers(missing - 1);
+            if missing == 1 && scenario.cluster.clients().is_empty() {
+                self.phase = Phase::WarmUp;
+                scenario.programs.warm_up(&mut Vec::new());
+            } else if missing == 1 {
+                self.phase = Phase::Clients(scenario.cluster.clients().len());
+                let clients = scenario.cluster.clients().to_vec();
+                for process in clients {
+                    let start = Fault::Start { process, boot: Duration::ZERO };
+                    scenario.cluster.world.fault(at, start, Some(event.into()));
+                }
+            }
+        }
+    }
+
+    fn on_booted(&mut self, scenario: &mut Scenario, process: ProcessId, orders: &mut Vec<Order>) {
+        if let Some(client) = scenario.cluster.client_of(process)
+            && let Some(call) = self.restarting.remove(&client)
+        {
+            scenario.programs.reply(scenario.cluster.world.now(), client, call, &Reply::Done, orders);
+        }
+        if let Phase::Clients(missing) = self.phase
+            && scenario.cluster.clients().contains(&process)
+        {
+            self.phase = Phase::Clients(missing - 1);
+            if missing == 1 {
+                self.phase = Phase::WarmUp;
+                scenario.programs.warm_up(orders);
+            }
+        }
+    }
+
+    /// Starts the run at t = 0. Faults are scheduled first, so that one at the time of a send precedes that send.
+    fn begin(&mut self, scenario: &mut Scenario, now: Instant, orders: &mut Vec<Order>) {
+        self.phase = Phase::Run;
+        self.schedule_faults(scenario, None, |programs, ids| programs.timed_fault_steps(now, ids));
+        scenario.programs.begin(now, orders);
+    }
+
+    fn schedule_faults(
+        &self,
+        scenario: &mut Scenario,
+        cause: Option<EventId>,
+        steps: impl FnOnce(&mut Programs, ProcessIds<'_>) -> Vec<FaultStep>,
+    ) {
+        let ids = scenario.cluster.process_ids();
+        for FaultStep { index, at, kind } in steps(&mut scenario.programs, ids) {
+            match kind {
+                FaultStepKind::Inject(fault) => scenario.cluster.world.fault(at, fault, cause.map(Causes::from)),
+                FaultStepKind::Start => scenario.cluster.world.wake(at, 1 + index as u64, None),
+                FaultStepKind::Arm => {
+                    if let Some(trap) = self.traps.iter().position(|fault| *fault == index) {
+                        scenario.cluster.world.arm(trap);
+                    }
+                }
+            }
+        }
+    }
+
+    fn on_fault(&mut self, scenario: &mut Scenario, at: Instant, fault: Fault) {
+        if let Fault::Start { process, .. } = fault {
+            self.reconfigure(scenario, process);
+            scenario.cluster.reload_node_config(scenario.programs.experiment(), process);
+        }
+        if let Some(node) =
+            fault.process().filter(|_| fault.is_crash()).and_then(|process| scenario.cluster.node_of(process))
+        {
+            scenario.programs.on_node_stopped(at, node);
+        }
+        let index = match fault {
+            Fault::Frame { write, .. } => {
+                scenario.cluster.world.trap_of(write).and_then(|trap| self.traps.get(trap)).copied()
+            }
+            _ => scenario.programs.pending_fault(fault, scenario.cluster.process_ids()),
+        };
+        if let Some(index) = index {
+            scenario.programs.fault_began(at, index);
+        }
+    }
+
+    /// Submits commands. One from a program line waits for the event of that line, which becomes its cause.
+    fn submit(&mut self, scenario: &mut Scenario, orders: Vec<Order>, event: EventId) {
+        for order in orders {
+            match order.line {
+                Some(line) => {
+                    scenario.cluster.world.program_line(
+                        scenario.programs.owner_of(order.client) as u32,
+                        line,
+                        Some(event.into()),
+                    );
+                    self.awaiting_line.push_back(order);
+                }
+                None => self.deliver(scenario, order, event),
+            }
+        }
+        if let Some(at) = scenario.programs.next_timeout()
+            && self.wakes.first().is_none_or(|first| at < *first)
+        {
+            self.wakes.insert(at);
+            scenario.cluster.world.wake(at, PROGRAMS, Some(Causes::from(event)));
+        }
+    }
+
+    fn deliver(&mut self, scenario: &mut Scenario, order: Order, event: EventId) {
+        let Some(&process) = scenario.cluster.clients().get(order.client) else { return };
+        let (now, because) = (scenario.cluster.world.now(), Some(event.into()));
+        match order.command {
+            Command::Crash => scenario.cluster.world.fault(now, Fault::Kill(process), because),
+            Command::Restart => {
+                self.restarting.insert(order.client, order.call);
+                scenario.cluster.world.fault(now, Fault::Start { process, boot: Duration::ZERO }, because);
+            }
+            command => scenario.cluster.world.command(now, process, order.call, command, because),
+        }
+    }
+
+    /// Gives a client that is about to boot again its current settings.
+    fn reconfigure(&self, scenario: &mut Scenario, process: ProcessId) {
+        let Some(index) = scenario.cluster.client_of(process).filter(|index| self.restarting.contains_key(index))
+        else {
+            return;
+        };
+        let Some(client) = scenario.experiment().clients.get(index) else { return };
+        let client = Client { config: scenario.config_of(client), ..client.clone() };
+        match Member::for_client(scenario.experiment(), &client) {
+            Ok(member) => {
+                scenario.programs.set_transactional(index, client.config.contains_key("transactional.id"));
+                scenario.cluster.world.replace_machine(process, member);
+            }
+            // The reader's settings conflict with those of the `restart` statement.
+            Err(error) => scenario.programs.fail(scenario.programs.owner_of(index), error.why),
+        }
+    }
+}

@@ -1,0 +1,178 @@
+//! A process of the simulated cluster: a server with its disk, a client, a terminal's tool, or a gateway.
+
+use std::sync::Arc;
+
+use crate::client::{Client, ConfigError};
+use crate::console;
+use crate::disk::{Disk, DiskError, FileId, MemoryDisk};
+use crate::experiment::{self, ClientConfig, Experiment, InvalidConfig, ServerNode};
+use crate::gateway::Gateway;
+use crate::log::LOG_SUFFIX;
+use crate::node::{At, ConnId, Effect, Input, Instant, Node};
+use crate::ordered::BTreeMap;
+use crate::record::without_last_batches;
+use crate::server::Server;
+use crate::sim::{DiskLoss, Machine};
+use crate::tools::Tool;
+
+#[derive(Clone)]
+pub enum Member {
+    Server(Box<Server<MemoryDisk>>),
+    Client(Box<ClientProcess>),
+    Tool(Box<ToolProcess>),
+}
+
+/// A client, with the configuration to recreate it after a restart.
+#[derive(Clone)]
+pub struct ClientProcess {
+    name: Arc<str>,
+    config: Arc<ClientConfig>,
+    client: Client,
+}
+
+/// A process that no experiment declares.
+#[derive(Clone)]
+pub struct ToolProcess(Undeclared);
+
+#[derive(Clone)]
+enum Undeclared {
+    Terminal(Box<console::Process>),
+    Gateway(Box<Gateway>),
+}
+
+impl Member {
+    pub(crate) fn for_node(experiment: &Experiment, node: &ServerNode) -> Result<Member, InvalidConfig> {
+        Ok(Member::Server(Box::new(experiment.simulated_server(node)?)))
+    }
+
+    pub(crate) fn for_client(experiment: &Experiment, client: &experiment::Client) -> Result<Member, InvalidConfig> {
+        let config = experiment.simulated_client_config(client)?;
+        let made = config.make(&client.name, 0);
+        let process = ClientProcess { name: client.name.as_str().into(), config: Arc::new(config), client: made };
+        Ok(Member::Client(Box::new(process)))
+    }
+
+    pub fn as_server(&self) -> Option<&Server<MemoryDisk>> {
+        if let Member::Server(server) = self { Some(server) } else { None }
+    }
+
+    pub(super) fn terminal(process: console::Process) -> Member {
+        Member::Tool(Box::new(ToolProcess(Undeclared::Terminal(Box::new(process)))))
+    }
+
+    pub(super) fn gateway(gateway: Gateway) -> Member {
+        Member::Tool(Box::new(ToolProcess(Undeclared::Gateway(Box::new(gateway)))))
+    }
+
+    pub(crate) fn as_tool(&self) -> Option<&Tool> {
+        let Member::Tool(process) = self else { return None };
+        if let Undeclared::Terminal(process) = &process.0 { process.as_tool() } else { None }
+    }
+
+    pub(crate) fn as_gateway(&self) -> Option<&Gateway> {
+        let Member::Tool(process) = self else { return None };
+        if let Undeclared::Gateway(gateway) = &process.0 { Some(gateway) } else { None }
+    }
+
+    pub(crate) fn as_gateway_mut(&mut self) -> Option<&mut Gateway> {
+        let Member::Tool(process) = self else { return None };
+        if let Undeclared::Gateway(gateway) = &mut process.0 { Some(gateway) } else { None }
+    }
+}
+
+impl ClientProcess {
+    /// Checks that the client accepts these settings, without applying them.
+    pub(crate) fn accepts(&self, keys: &BTreeMap<String, String>) -> Result<(), ConfigError> {
+        self.client.clone().configure(keys)
+    }
+}
+
+impl Node for ToolProcess {
+    fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
+        match &mut self.0 {
+            Undeclared::Terminal(process) => process.handle(at, input, out),
+            Undeclared::Gateway(gateway) => gateway.handle(at, input, out),
+        }
+    }
+
+    fn next_timeout(&self) -> Option<Instant> {
+        match &self.0 {
+            Undeclared::Terminal(process) => process.next_timeout(),
+            Undeclared::Gateway(gateway) => gateway.next_timeout(),
+        }
+    }
+}
+
+impl Node for Member {
+    fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
+        match self {
+            Member::Server(server) => server.handle(at, input, out),
+            Member::Client(process) => process.client.handle(at, input, out),
+            Member::Tool(tool) => tool.handle(at, input, out),
+        }
+    }
+
+    fn next_timeout(&self) -> Option<Instant> {
+        match self {
+            Member::Server(server) => server.next_timeout(),
+            Member::Client(process) => process.client.next_timeout(),
+            Member::Tool(tool) => tool.next_timeout(),
+        }
+    }
+}
+
+impl Machine for Member {
+    fn boot(&mut self, seed: u64) {
+        match self {
+            Member::Server(server) => {
+                // A crash closes the open files, but keeps the written data.
+                let mut disk = server.disk().clone();
+                disk.process_kill();
+                **server = Server::new(server.config().clone(), disk, seed);
+            }
+            Member::Client(process) => process.client = process.config.make(&process.name, seed),
+            Member::Tool(tool) => {
+                if let Undeclared::Terminal(process) = &mut tool.0 {
+                    process.boot(seed);
+                }
+            }
+        }
+    }
+
+    fn flush(&mut self, file: FileId) -> Result<(), DiskError> {
+        // Only a server has a disk.
+        let Member::Server(server) = self else { return Ok(()) };
+        server.disk_mut().flush(file)
+    }
+
+    fn inject_error(&mut self, conn: ConnId, correlation_id: i32, error_code: i16) {
+        if let Member::Server(server) = self
+            && let Some(connections) = server.broker_connections()
+        {
+            connections.inject_error(conn, correlation_id, crate::wire::ErrorCode(error_code));
+        }
+    }
+
+    fn lose(&mut self, loss: DiskLoss) {
+        let Member::Server(server) = self else { return };
+        match loss {
+            DiskLoss::Everything => *server.disk_mut() = MemoryDisk::new(),
+            DiskLoss::Unflushed { batches: None } => server.disk_mut().power_cut(),
+            DiskLoss::Unflushed { batches: Some(batches) } => {
+                server.disk_mut().lose_tails(LOG_SUFFIX, |unflushed| without_last_batches(unflushed, batches));
+            }
+            DiskLoss::Tail { bytes } => {
+                server
+                    .disk_mut()
+                    .lose_tails(LOG_SUFFIX, |unflushed| (unflushed.len() as u64).saturating_sub(bytes.into()));
+            }
+            DiskLoss::LogDir(number) => {
+                let config = server.config();
+                let log_dir = config.log_dirs.get(number as usize);
+                // The directory of the metadata log is the root of the disk, whose path is empty.
+                let log_dir = log_dir.filter(|log_dir| **log_dir != config.metadata_log_dir).cloned();
+                server.disk_mut().fail(&log_dir.unwrap_or_default());
+            }
+        }
+    }
+}

@@ -1,0 +1,187 @@
+//! What the reader's controls and commands act on: the cluster, its programs, and the settings that were changed.
+
+use std::sync::Arc;
+
+use super::Member;
+use super::added_clients::is_unedited;
+use super::cluster::Cluster;
+use crate::config::BROKER_KEYS;
+use crate::console::Check;
+use crate::experiment::{
+    ADMIN, Acknowledgement, Client, ClientKind, Experiment, INTERNAL_TOPIC_KEYS, InvalidConfig, Role, ServerNode,
+    Target,
+};
+use crate::message::{Argument, message};
+use crate::metadata::MetadataImage;
+use crate::node::{CallId, Causes, Command, ConfigResource, Duration, EventId, Instant};
+use crate::ordered::BTreeMap;
+use crate::runner::Programs;
+use crate::sim::{ProcessId, ProcessState};
+
+/// A change of a client's configuration during a run.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Setting {
+    /// The client's name.
+    pub client: String,
+    pub key: String,
+    pub value: String,
+}
+
+/// A user topic that exists or is being created.
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct TopicSummary {
+    pub name: String,
+    pub partitions: i32,
+    pub replication_factor: i16,
+}
+
+#[derive(Clone)]
+pub(super) struct Scenario {
+    pub cluster: Cluster,
+    /// They hold the experiment, with the nodes and clients that the reader has added.
+    pub programs: Programs,
+    /// Whether it is an embedded cluster or its replay.
+    pub is_hosted: bool,
+    /// The reader's settings, oldest first.
+    settings: Arc<Vec<Setting>>,
+}
+
+impl Scenario {
+    pub fn new(cluster: Cluster, programs: Programs) -> Scenario {
+        Scenario { cluster, programs, is_hosted: false, settings: Arc::default() }
+    }
+
+    pub fn experiment(&self) -> &Arc<Experiment> {
+        self.programs.experiment()
+    }
+
+    /// Cluster time since t = 0.
+    pub fn elapsed(&self) -> Duration {
+        self.programs.begun().map_or(Duration::ZERO, |begun| self.cluster.world.now().since(begun))
+    }
+
+    /// The broker that would be added: it has the settings that all brokers share.
+    pub fn next_broker(&self) -> Check<ServerNode> {
+        if self.is_hosted {
+            return Err(message!("control-hosted-broker"));
+        }
+        let experiment = self.experiment();
+        let highest = self.cluster.servers().keys().next_back().copied().unwrap_or(0);
+        let id = highest.checked_add(1).ok_or_else(|| message!("control-no-node-id", highest))?;
+        let mut config = experiment.brokers().next().map(|node| node.config.clone()).unwrap_or_default();
+        config.retain(|key, value| experiment.brokers().all(|node| node.config.get(key) == Some(&*value)));
+        Ok(ServerNode { id, roles: vec![Role::Broker], config })
+    }
+
+    /// Returns its id.
+    pub fn start_next_broker(&mut self, event: EventId) -> Check<i32> {
+        // These defaults depend on the number of brokers, and must stay the same on all nodes.
+        let brokers = self.experiment().brokers().count();
+        for node in &mut self.programs.experiment_mut().cluster.nodes {
+            for (key, most) in INTERNAL_TOPIC_KEYS {
+                node.config.entry(key.to_owned()).or_insert_with(|| brokers.clamp(1, most).to_string());
+            }
+        }
+        let node = self.next_broker()?;
+        self.cluster.start_node(self.programs.experiment(), &node, event)?;
+        let id = node.id;
+        let experiment = self.programs.experiment_mut();
+        if !experiment.focus.nodes.is_empty() {
+            experiment.focus.nodes.push(node.id);
+        }
+        experiment.cluster.nodes.push(node);
+        Ok(id)
+    }
+
+    /// The user topics by name, then those that are being created.
+    pub fn topics(&self) -> Vec<TopicSummary> {
+        let existing =
+            self.cluster.metadata().into_iter().flat_map(MetadataImage::topics_by_name).map(|topic| TopicSummary {
+                name: topic.name.clone(),
+                partitions: topic.partitions.len() as i32,
+                replication_factor: topic.partitions.values().next().map_or(0, |first| first.replicas.len() as i16),
+            });
+        let mut topics: Vec<TopicSummary> = existing.filter(|topic| !topic.name.starts_with("__")).collect();
+        for new in self.programs.pending_topics() {
+            if topics.iter().all(|topic| topic.name != new.name) {
+                let (partitions, replication_factor) = (new.partitions, new.replication_factor);
+                topics.push(TopicSummary { name: new.name.clone(), partitions, replication_factor });
+            }
+        }
+        topics
+    }
+
+    pub fn partition_count(&self, name: &str) -> Option<i32> {
+        self.topics().iter().find(|topic| topic.name == name).map(|topic| topic.partitions)
+    }
+
+    /// The index of one of the reader's or the file's clients.
+    pub fn client_named(&self, name: &str) -> Check<usize> {
+        let names = || self.experiment().clients.iter().map(|client| client.name.as_str());
+        let index = names().position(|known| known == name && known != ADMIN);
+        index.ok_or_else(|| message!("no-such-client", name).suggesting(name, names().filter(|known| *known != ADMIN)))
+    }
+
+    /// `None` unless the client runs the program of an added share consumer.
+    pub fn acknowledgement_of(&self, name: &str) -> Option<Acknowledgement> {
+        self.experiment().client(name).filter(|client| client.kind == ClientKind::ShareConsumer)?;
+        let program = self.experiment().program_of(name)?;
+        let topics = program.topics();
+        Acknowledgement::ALL.iter().copied().find(|known| is_unedited(program, &known.source(&topics)))
+    }
+
+    /// Where the cluster stores this key. `None` if a node reads it only when it starts.
+    pub fn dynamic_resource(&self, target: &Target, key: &str) -> Option<ConfigResource> {
+        let key = BROKER_KEYS.find(key).filter(|key| key.is_dynamic());
+        match target {
+            Target::Client { .. } => None,
+            Target::Topic { name } => Some(ConfigResource::Topic(name.clone())),
+            Target::Brokers => (!key?.is_per_broker()).then_some(ConfigResource::ClusterDefault),
+            // Only the broker itself accepts the request.
+            Target::Node { id } => {
+                let is_up = self.cluster.world.state(*self.cluster.servers().get(id)?) != ProcessState::Down;
+                let is_broker = self.experiment().brokers().any(|node| node.id == *id);
+                (key.is_some() && is_up && is_broker).then_some(ConfigResource::Broker(*id))
+            }
+        }
+    }
+
+    /// A client's keys as the experiment and then the reader have set them.
+    pub fn config_of(&self, client: &Client) -> BTreeMap<String, String> {
+        let index = self.experiment().clients.iter().position(|known| known == client);
+        let current = index.and_then(|index| self.programs.client_to_start(index));
+        let mut keys = current.map_or_else(|| client.config.clone(), |current| current.config);
+        let set = self.settings.iter().filter(|setting| setting.client == client.name);
+        keys.extend(set.map(|setting| (setting.key.clone(), setting.value.clone())));
+        keys
+    }
+
+    /// The setting's client, and its configuration with the setting applied.
+    pub fn config_with(&self, setting: &Setting) -> Result<(ProcessId, BTreeMap<String, String>), InvalidConfig> {
+        let bad = |why| InvalidConfig::new(&setting.client, why);
+        let clients = self.experiment().clients.iter().zip(self.cluster.clients());
+        let (client, process) = clients
+            .into_iter()
+            .find(|(client, _)| client.name == setting.client)
+            .ok_or_else(|| bad(message!("control-unknown-client")))?;
+        let mut keys = self.config_of(client);
+        keys.insert("bootstrap.servers".to_owned(), self.experiment().simulated_bootstrap());
+        keys.insert(setting.key.clone(), setting.value.clone());
+        if let Some(Member::Client(process)) = self.cluster.world.machine(*process) {
+            process.accepts(&keys).map_err(|error| bad(error.to_message()))?;
+        }
+        Ok((*process, keys))
+    }
+
+    pub fn set(&mut self, at: Instant, setting: &Setting, because: Option<EventId>) {
+        let Ok((process, keys)) = self.config_with(setting) else { return };
+        let command = Command::Configure { set: format!("{}={}", setting.key, setting.value), keys };
+        self.cluster.world.command(at, process, CallId::NONE, command, because.map(Causes::from));
+        let settings = Arc::make_mut(&mut self.settings);
+        settings.retain(|old| old.client != setting.client || old.key != setting.key);
+        settings.push(setting.clone());
+    }
+}
