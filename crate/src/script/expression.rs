@@ -1,6 +1,6 @@
 //! Typed expressions over the measures of a run: facts, conditions and narration.
 //!
-//! `docs/experiments.md` has the grammar, and `docs/narration.md` the further functions of [`observation()`].
+//! `docs/experiments.md` has the grammar, and `docs/narration.md` the further functions of narration.
 //! Something that was not measured has no value, and neither has anything computed from it.
 
 use serde::{Deserialize, Serialize};
@@ -15,21 +15,26 @@ mod parse;
 pub(crate) mod placeholder;
 mod record;
 mod satisfiable;
+mod types;
 
 pub(crate) use function::FUNCTIONS;
-pub use function::{Function, Type};
+pub use function::Function;
 pub use observation::{
     Argument, ClientObservation, FileObservation, GroupObservation, LogObservation, Observation, SendObservation,
     ShareObservation, TotalObservation, TransactionObservation,
 };
-pub(crate) use parse::{challenge, program_condition_in};
-pub use parse::{condition, condition_in, is_measured, node, observation, parse};
-pub(crate) use parse::{typed, vocabulary};
+pub use parse::is_measured;
+pub(crate) use parse::{
+    Scope, parse_challenge, parse_condition, parse_condition_in, parse_fact, parse_narration, parse_node, vocabulary,
+};
 pub use record::RecordField;
-pub(crate) use record::{DELIVERY_COUNT, NO_DELIVERY_COUNT};
+pub(crate) use record::{DELIVERY_COUNT, no_delivery_count};
+pub use types::Type;
 
 #[doc(hidden)]
 pub use self::SendState as Fate;
+#[doc(hidden)]
+pub use crate::compat::script::{condition, condition_in, node, observation, parse};
 
 /// The value of an expression.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -543,7 +548,7 @@ mod tests {
             "matching(printed, \"sent {n}\") == [\"sent 0\", \"sent 1\"] and at(printed, 1) == \"ok\"",
             "count(printed) == 3 and count(thrown) == 0",
         ] {
-            assert_eq!(parse(text, &names).unwrap().value(&measures), Some(Value::Bool(true)), "{text}");
+            assert_eq!(parse_fact(text, &names).unwrap().0.value(&measures), Some(Value::Bool(true)), "{text}");
         }
     }
 

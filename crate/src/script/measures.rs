@@ -1,15 +1,15 @@
 //! What a run measured, in any run mode: each send and its outcome, the drained records, and when nodes were down.
 //!
-//! Filled by [`crate::runner::Programs`]; read by fact expressions. Times are durations since t = 0.
+//! Filled by the runner; read by fact expressions. Times are durations since t = 0.
 
 use std::sync::Arc;
 
 use super::expression::{AnswerField, BatchField, Expr, Ids, SendState, Texts, Value};
+use super::identity;
 use super::question::{QueryResult, Question};
 use crate::node::{Duration, FetchedBatch, RawResponse};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::record::{Batch, Record};
-use crate::runner::identity;
 
 /// What the clients' programs have observed. Facts are evaluated on it.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -1,8 +1,10 @@
 //! The names of an experiment that its programs and expressions may use, and how each is read.
 
 use super::question::QueryKind;
-use super::syntax::{Cursor, SyntaxError, did_you_mean, excerpt, is_bare, is_identifier, is_word};
+use super::syntax::{Cursor, ParseError, is_bare, is_identifier, is_word};
+use crate::message::message;
 use crate::node::TopicPartition;
+use crate::spelling::excerpt;
 
 #[derive(Debug, Clone, Default)]
 pub struct Names<'a> {
@@ -25,22 +27,24 @@ pub struct Names<'a> {
 }
 
 impl<'a> Names<'a> {
-    pub fn client(&self, cursor: &mut Cursor<'_>) -> Result<&'a str, SyntaxError> {
+    pub(crate) fn parse_client(&self, cursor: &mut Cursor<'_>) -> Result<&'a str, ParseError> {
         let place = cursor.place();
         let name = &cursor.string_or_run(is_bare)?;
         let found = self.clients.iter().find(|client| **client == name.as_str()).copied();
-        found.ok_or_else(|| unknown(cursor, place, "client", name, self.clients.iter().copied()))
+        found.ok_or_else(|| unknown(cursor, place, Kind::Client, name, self.clients.iter().copied()))
     }
 
-    pub fn topic(&self, cursor: &mut Cursor<'_>) -> Result<&'a str, SyntaxError> {
+    pub(crate) fn parse_topic(&self, cursor: &mut Cursor<'_>) -> Result<&'a str, ParseError> {
         let place = cursor.place();
         let name = &cursor.string_or_run(is_bare)?;
         let topics = || self.topics.iter().map(|(topic, _)| *topic);
-        topics().find(|topic| *topic == name.as_str()).ok_or_else(|| unknown(cursor, place, "topic", name, topics()))
+        topics()
+            .find(|topic| *topic == name.as_str())
+            .ok_or_else(|| unknown(cursor, place, Kind::Topic, name, topics()))
     }
 
     /// `topic-0`.
-    pub fn partition(&self, cursor: &mut Cursor<'_>) -> Result<TopicPartition, SyntaxError> {
+    pub(crate) fn parse_partition(&self, cursor: &mut Cursor<'_>) -> Result<TopicPartition, ParseError> {
         let place = cursor.place();
         let name = &cursor.string_or_run(is_bare)?;
         let found = name.rsplit_once('-').and_then(|(topic, partition)| {
@@ -50,38 +54,47 @@ impl<'a> Names<'a> {
         });
         found.ok_or_else(|| {
             let all: Vec<String> = self.topics.iter().map(|(topic, _)| format!("{topic}-0")).collect();
-            unknown(cursor, place, "partition", name, all.iter().map(String::as_str))
+            unknown(cursor, place, Kind::Partition, name, all.iter().map(String::as_str))
         })
     }
 
-    pub fn label(&self, cursor: &mut Cursor<'_>) -> Result<&'a str, SyntaxError> {
+    pub(crate) fn parse_label(&self, cursor: &mut Cursor<'_>) -> Result<&'a str, ParseError> {
         let place = cursor.place();
         let name = cursor.run(is_identifier);
         let found = self.labels.iter().find(|label| **label == name).copied();
         found.ok_or_else(|| {
-            let near = did_you_mean(name, self.labels.iter().copied());
-            cursor.error_at(place, format!("no program has the statement `reach {name}`{near}"))
+            let message = message!("names-unknown-label", name).suggesting(name, self.labels.iter().copied());
+            cursor.parse_error_at(place, message)
         })
     }
 
     /// The number of a node.
-    pub fn node(&self, cursor: &mut Cursor<'_>) -> Result<i32, SyntaxError> {
+    pub(crate) fn parse_node(&self, cursor: &mut Cursor<'_>) -> Result<i32, ParseError> {
         let place = cursor.place();
         let digits = cursor.run(is_word);
         let node = digits.parse().ok().filter(|node| self.nodes.contains(node));
-        node.ok_or_else(|| cursor.error_at(place, format!("there is no node `{digits}`")))
+        node.ok_or_else(|| cursor.parse_error_at(place, message!("names-unknown-node", digits)))
     }
+}
+
+#[derive(Clone, Copy)]
+enum Kind {
+    Client,
+    Topic,
+    Partition,
 }
 
 fn unknown<'n>(
     cursor: &Cursor<'_>,
     place: usize,
-    what: &str,
+    kind: Kind,
     name: &str,
     all: impl IntoIterator<Item = &'n str>,
-) -> SyntaxError {
-    if name.is_empty() {
-        return cursor.error_at(place, format!("expected the name of a {what}"));
-    }
-    cursor.error_at(place, format!("there is no {what} `{}`{}", excerpt(name), did_you_mean(name, all)))
+) -> ParseError {
+    let (missing, unknown) = match (kind, excerpt(name)) {
+        (Kind::Client, name) => (message!("names-expected-client"), message!("no-such-client", name)),
+        (Kind::Topic, name) => (message!("names-expected-topic"), message!("no-such-topic", name)),
+        (Kind::Partition, name) => (message!("names-expected-partition"), message!("names-unknown-partition", name)),
+    };
+    cursor.parse_error_at(place, if name.is_empty() { missing } else { unknown.suggesting(name, all) })
 }

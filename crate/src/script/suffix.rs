@@ -2,6 +2,7 @@
 
 use crate::coordinator::partition_for;
 use crate::node::TopicPartition;
+use crate::sorting::SharedSort;
 
 pub(crate) const TRANSACTION_STATE_TOPIC: &str = "__transaction_state";
 pub(crate) const INTERNAL_TOPICS: [&str; 3] = ["__consumer_offsets", TRANSACTION_STATE_TOPIC, "__share_group_state"];
@@ -49,7 +50,7 @@ impl Suffix {
     /// `orders-0` for each partition, without the suffix, sorted.
     pub fn labels(&self, partitions: &[TopicPartition]) -> Vec<String> {
         let mut sorted: Vec<_> = partitions.iter().map(|one| (self.strip(&one.topic), one.partition)).collect();
-        sorted.sort_unstable();
+        sorted.shared_sort();
         sorted.iter().map(|(topic, partition)| format!("{topic}-{partition}")).collect()
     }
 }

@@ -1,34 +1,37 @@
 //! The tokens that programs and expressions share: words, strings, durations, and errors with positions.
 
+use crate::message::{Argument, Message, message};
 use crate::node::Duration;
 use crate::pasted::half_width;
 
-pub(crate) use crate::spelling::excerpt;
+#[doc(hidden)]
+pub use crate::compat::script::SyntaxError;
 pub use crate::spelling::{did_you_mean, nearest};
 
 /// An error in a program or an expression. Lines and columns count from 1.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SyntaxError {
+pub(crate) struct ParseError {
     pub line: u32,
     pub column: u32,
     /// What is wrong, and how to fix it.
-    pub message: String,
+    pub message: Message,
 }
 
-impl std::fmt::Display for SyntaxError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "line {}, column {}: {}", self.line, self.column, self.message)
+impl Argument for ParseError {
+    fn to_message(&self) -> Message {
+        message!("syntax-position", line = self.line, column = self.column, message = self.message)
     }
 }
 
-impl std::error::Error for SyntaxError {}
+impl std::fmt::Display for ParseError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        std::fmt::Display::fmt(&self.to_message(), f)
+    }
+}
 
 /// Each unit of a duration, in microseconds.
 const UNITS: [(&str, u128); 5] =
     [("us", 1), ("ms", 1_000), ("s", 1_000_000), ("min", 60_000_000), ("h", 3_600_000_000)];
-
-/// How errors describe a duration.
-pub(crate) const DURATION: &str = "a duration such as `20 ms`, `6.5 s` or `2 min` (units: us, ms, s, min, h)";
 
 /// `20 ms`, `6.5s`, `2 min`. It must be a whole number of microseconds.
 pub fn duration(text: &str) -> Option<Duration> {
@@ -146,7 +149,7 @@ pub struct Cursor<'a> {
     text: &'a str,
     at: usize,
     /// About what has been taken so far.
-    pub(crate) warnings: Vec<SyntaxError>,
+    pub(crate) warnings: Vec<ParseError>,
 }
 
 impl<'a> Cursor<'a> {
@@ -192,43 +195,35 @@ impl<'a> Cursor<'a> {
         run
     }
 
-    /// A text up to the next `"`, which is taken too.
-    pub fn quoted(&mut self) -> Option<&'a str> {
-        let rest = self.rest();
-        let end = rest.find('"')?;
-        self.at += end + 1;
-        Some(&rest[..end])
-    }
-
     /// Takes a string if a quote comes next, without resolving its escapes.
-    pub(crate) fn raw_string(&mut self) -> Result<Option<Quoted<'a>>, SyntaxError> {
+    pub(crate) fn raw_string(&mut self) -> Result<Option<Quoted<'a>>, ParseError> {
         self.skip_spaces();
         if !self.rest().starts_with(is_quote) {
             return Ok(None);
         }
         let Some((quoted, after)) = split_string(self.rest()) else {
-            return Err(self.error_at(self.at, "this string has no closing quote"));
+            return Err(self.parse_error_at(self.at, message!("syntax-unclosed-string")));
         };
         if quoted.text.ends_with(['{', '[']) && after.starts_with(is_identifier) {
-            let message = "this quote ends the string: write JSON without the outer quotes, or in single quotes";
-            return Err(self.error_at(self.text.len() - after.len() - 1, message));
+            let message = message!("syntax-quoted-json");
+            return Err(self.parse_error_at(self.text.len() - after.len() - 1, message));
         }
         self.at = self.text.len() - after.len();
         Ok(Some(quoted))
     }
 
     /// Takes a string if a quote comes next.
-    pub(crate) fn string(&mut self) -> Result<Option<String>, SyntaxError> {
+    pub(crate) fn string(&mut self) -> Result<Option<String>, ParseError> {
         Ok(self.raw_string()?.map(Quoted::unescaped))
     }
 
     /// Takes a string, or else a run of such characters.
-    pub(crate) fn string_or_run(&mut self, fits: fn(char) -> bool) -> Result<String, SyntaxError> {
+    pub(crate) fn string_or_run(&mut self, fits: fn(char) -> bool) -> Result<String, ParseError> {
         Ok(self.string()?.unwrap_or_else(|| self.run(fits).to_string()))
     }
 
     /// Takes a JSON object or array if one comes next. `{i}` is not one.
-    pub(crate) fn json(&mut self) -> Result<Option<&'a str>, SyntaxError> {
+    pub(crate) fn json(&mut self) -> Result<Option<&'a str>, ParseError> {
         self.skip_spaces();
         let rest = self.rest();
         let inside = rest.strip_prefix('{').map(str::trim_start);
@@ -244,7 +239,7 @@ impl<'a> Cursor<'a> {
                 return Ok(Some(&rest[..=at]));
             }
         }
-        Err(self.error_at(self.at, "this JSON value has no closing bracket: it must fit on one line"))
+        Err(self.parse_error_at(self.at, message!("syntax-unclosed-json")))
     }
 
     /// Takes a duration if one comes next.
@@ -275,19 +270,19 @@ impl<'a> Cursor<'a> {
     }
 
     /// An error at the next token. It names punctuation that looks like ASCII but is not.
-    pub fn error(&mut self, message: impl Into<String>) -> SyntaxError {
+    pub(crate) fn parse_error(&mut self, mut message: Message) -> ParseError {
         self.skip_spaces();
-        let mut message = message.into();
         if let Some(c) = self.rest().chars().next().filter(|c| !c.is_ascii() && !is_identifier(*c)) {
-            message += &format!(" (found `{c}`, U+{:04X})", c as u32);
+            let code = format!("U+{:04X}", c as u32);
+            message = message!("syntax-found-character", message, found = c, code);
         }
-        self.error_at(self.at, message)
+        self.parse_error_at(self.at, message)
     }
 
     /// An error at an earlier position, from [`Cursor::place`].
-    pub fn error_at(&self, place: usize, message: impl Into<String>) -> SyntaxError {
+    pub(crate) fn parse_error_at(&self, place: usize, message: Message) -> ParseError {
         let before = self.text.get(..place).unwrap_or(self.text);
-        SyntaxError { line: self.line, column: before.chars().count() as u32 + 1, message: message.into() }
+        ParseError { line: self.line, column: before.chars().count() as u32 + 1, message }
     }
 
     pub fn place(&mut self) -> usize {

@@ -2,31 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Context, Expr, Value, matches_pattern, whole_ms};
+use super::{Context, Expr, Type, Value, matches_pattern, whole_ms};
 use crate::ordered::BTreeSet;
 use crate::script::measures::{Acked, Measures, Sent};
-
-/// The type of an expression.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Type {
-    Number,
-    Truth,
-    List,
-    Text,
-    Texts,
-}
-
-impl std::fmt::Display for Type {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(match self {
-            Type::Number => "a number",
-            Type::Truth => "true or false",
-            Type::List => "a list of numbers",
-            Type::Text => "a string",
-            Type::Texts => "a list of strings",
-        })
-    }
-}
+use crate::sorting::SharedSort;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Function {
@@ -157,7 +136,7 @@ fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: 
         Function::AllButLast => Value::List(list.split_last().map_or_else(Vec::new, |(_, rest)| rest.to_vec())),
         Function::Minus | Function::Common => {
             let Some(Value::List(mut second)) = second else { return None };
-            second.sort_unstable();
+            second.shared_sort();
             let is_kept = |id: &i64| second.binary_search(id).is_ok() == (function == Function::Common);
             Value::List(list.into_iter().filter(is_kept).collect())
         }

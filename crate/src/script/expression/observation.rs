@@ -3,9 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Expr, Type};
-use crate::experiment::Party;
 use crate::node::{RecordState, TopicPartition};
-use crate::script::Field;
+use crate::script::{Field, Party};
 
 /// A function that only the simulator can evaluate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,7 +2,9 @@
 
 use super::record::RECORD_FIELDS;
 use super::{Expr, RecordField, Value};
-use crate::script::syntax::{Cursor, SyntaxError, excerpt, is_bare, is_word};
+use crate::message::message;
+use crate::script::syntax::{Cursor, ParseError, is_bare, is_word};
+use crate::spelling::excerpt;
 
 /// The placeholders of an exception.
 pub const EXCEPTION: [&str; 3] = ["class", "message", "cause"];
@@ -52,7 +54,7 @@ impl Cursor<'_> {
     pub(super) fn string_parts(
         &mut self,
         resolve: &dyn Fn(&str) -> Option<RecordField>,
-    ) -> Result<Option<Vec<Expr>>, SyntaxError> {
+    ) -> Result<Option<Vec<Expr>>, ParseError> {
         let place = self.place();
         let Some(quoted) = self.raw_string()? else { return Ok(None) };
         let (mut parts, mut rest) = (Vec::new(), quoted.text);
@@ -75,7 +77,7 @@ impl Cursor<'_> {
     }
 
     /// Takes a string in which nothing is replaced, if a quote comes next.
-    pub(crate) fn constant(&mut self) -> Result<Option<String>, SyntaxError> {
+    pub(crate) fn constant(&mut self) -> Result<Option<String>, ParseError> {
         Ok(self.string_parts(&|_| None)?.map(|mut parts| match parts.pop() {
             Some(Expr::Value(Value::Text(text))) => text,
             _ => String::new(),
@@ -83,16 +85,13 @@ impl Cursor<'_> {
     }
 
     /// As [`Cursor::constant`], or else a word.
-    pub(crate) fn constant_or_word(&mut self) -> Result<String, SyntaxError> {
+    pub(crate) fn constant_or_word(&mut self) -> Result<String, ParseError> {
         Ok(self.constant()?.unwrap_or_else(|| self.run(is_bare).to_string()))
     }
 
     /// It is no error, because released files may rely on the literal text.
     pub(crate) fn warn_of_literal(&mut self, place: usize, word: &str) {
-        let message = format!(
-            "`{{{}}}` is not a placeholder here, and stays as written: if you mean that, write `\\{{` in backquotes",
-            excerpt(word)
-        );
-        self.warnings.push(self.error_at(place, message));
+        let message = message!("program-literal-placeholder", word = excerpt(word));
+        self.warnings.push(self.parse_error_at(place, message));
     }
 }

@@ -4,7 +4,9 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::{Type, Value};
+use crate::message::{Message, message};
 use crate::node::ConsumerRecord;
+use crate::script::ClientKind;
 
 /// A field of the current record of `for each record`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,7 +24,11 @@ pub enum RecordField {
 }
 
 pub(crate) const DELIVERY_COUNT: &str = "delivery_count";
-pub(crate) const NO_DELIVERY_COUNT: &str = "`delivery_count` needs a client with `kind = \"share-consumer\"`";
+
+/// The error for `delivery_count` in the program of another kind of client.
+pub(crate) fn no_delivery_count() -> Message {
+    message!("program-needs-kind", word = DELIVERY_COUNT, kind = ClientKind::ShareConsumer.name())
+}
 
 /// The fields that have no argument.
 pub(super) const RECORD_FIELDS: [(&str, RecordField, Type); 6] = [

@@ -6,9 +6,10 @@ use std::ops::RangeInclusive;
 use super::{
     Argument, Expr, Function, GroupObservation, Ids, Observation, Operator, RecordField, TransactionObservation, Value,
 };
+use crate::message::{Message, message};
 use crate::script::Field;
 use crate::script::program::{Program, StatementKind};
-use crate::script::syntax::{did_you_mean, excerpt};
+use crate::spelling::excerpt;
 
 const ANY: RangeInclusive<i64> = i64::MIN..=i64::MAX;
 const NOT_NEGATIVE: RangeInclusive<i64> = 0..=i64::MAX;
@@ -23,16 +24,14 @@ const GROUP_STATES: &[&str] =
 const TRANSACTION_STATES: &[&str] =
     &["Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort"];
 
-const NO_SENDS: &str = "its lists have only the sends of programs, outside `repeat forever`, and there are none: use \
-                        `total_sent()`, `total_acknowledged()` or `total_failed()`";
-
 impl Expr {
     /// A warning, if this condition cannot become true in an experiment with these programs.
-    pub(crate) fn never_holds(&self, programs: &[Program]) -> Option<String> {
+    pub(crate) fn never_holds(&self, programs: &[Program]) -> Option<Message> {
         let has_sends = programs.iter().any(Program::has_measured_send);
         let reason = Analysis { has_sends: true }.excludes(self, true);
-        let reason = reason.or_else(|| Analysis { has_sends }.excludes(self, true).map(|_| NO_SENDS.to_string()))?;
-        Some(format!("this condition can never be true: {reason}"))
+        let reason =
+            reason.or_else(|| Analysis { has_sends }.excludes(self, true).map(|_| message!("never-any-sends")))?;
+        Some(message!("never-true", reason))
     }
 }
 
@@ -51,11 +50,11 @@ struct Analysis {
 
 impl Analysis {
     /// Why `condition` cannot be `wanted`.
-    fn excludes(self, condition: &Expr, wanted: bool) -> Option<String> {
+    fn excludes(self, condition: &Expr, wanted: bool) -> Option<Message> {
         match condition {
-            Expr::Value(Value::Bool(constant)) => (*constant != wanted).then(|| "it is constant".to_string()),
+            Expr::Value(Value::Bool(constant)) => (*constant != wanted).then(|| message!("never-constant")),
             Expr::Not(operand) => self.excludes(operand, !wanted),
-            Expr::Fate(..) => (wanted && !self.has_sends).then(String::new),
+            Expr::Fate(..) => (wanted && !self.has_sends).then(|| message!("never-any-sends")),
             Expr::Binary(operator @ (Operator::And | Operator::Or), a, b) => {
                 let (a, b) = (self.excludes(a, wanted), self.excludes(b, wanted));
                 if (*operator == Operator::And) == wanted { a.or(b) } else { b.and(a) }
@@ -70,7 +69,7 @@ impl Analysis {
         }
     }
 
-    fn out_of_range(self, operator: Operator, a: &Expr, b: &Expr) -> Option<String> {
+    fn out_of_range(self, operator: Operator, a: &Expr, b: &Expr) -> Option<Message> {
         let (a, b) = (self.range(a), self.range(b));
         let is_possible = match operator {
             Operator::Equal => a.start() <= b.end() && b.start() <= a.end(),
@@ -80,7 +79,7 @@ impl Analysis {
             Operator::Greater => a.end() > b.start(),
             _ => a.end() >= b.start(),
         };
-        (!is_possible).then(|| "a comparison is false for every value that its sides can have".to_string())
+        (!is_possible).then(|| message!("never-in-range"))
     }
 
     fn range(self, number: &Expr) -> RangeInclusive<i64> {
@@ -129,7 +128,7 @@ fn opposite(comparison: Operator) -> Operator {
 }
 
 /// Why `state` never equals `text`.
-fn unknown_text(state: &Expr, text: &Expr) -> Option<String> {
+fn unknown_text(state: &Expr, text: &Expr) -> Option<Message> {
     let (Expr::Observed(observation, _), Expr::Value(Value::Text(text))) = (state, text) else { return None };
     let (function, known) = match observation {
         Observation::Status => ("status", STATUSES),
@@ -138,7 +137,8 @@ fn unknown_text(state: &Expr, text: &Expr) -> Option<String> {
         _ => return None,
     };
     (!known.contains(&text.as_str())).then(|| {
-        let near = did_you_mean(text, known.iter().copied());
-        format!("`{function}` is never `{}`{near}: its values are {}", excerpt(text), known.join(", "))
+        message!("never-this-state", function, text = excerpt(text))
+            .suggesting(text, known.iter().copied())
+            .with_detail(&message!("never-known-states", values = known.join(", ")))
     })
 }

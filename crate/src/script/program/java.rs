@@ -4,7 +4,8 @@
 //! program is all lines, with the imports and the helpers of `support.txt` that they use.
 
 use super::Program;
-use crate::experiment::{Client, ClientKind, Experiment};
+use crate::ordered::BTreeMap;
+use crate::script::{Client, ClientKind, Topic};
 
 mod admin;
 mod condition;
@@ -41,17 +42,31 @@ pub struct JavaListing {
 }
 
 impl Program {
-    /// The listing of [`Experiment::java`], as far as it is known without the other clients. For a raw client, a comment.
+    /// The listing of `Experiment::java`, as far as it is known without the other clients. For a raw client, a comment.
     pub fn as_java(&self, client: &Client) -> Vec<JavaLine> {
         if client.kind == ClientKind::Raw {
             return vec![JavaLine { text: "// kafka-clients cannot send raw requests.".to_string(), of: None }];
         }
-        Writer::translate(self, client, None, &[]).listing()
+        let alone = Surroundings { programs: std::slice::from_ref(self), ..Surroundings::default() };
+        Writer::translate(self, client, &alone, &[]).listing()
     }
 }
 
-impl Experiment {
-    /// A client's program in Java. `None` for an unknown client, a raw client, or a client without a program.
+/// What the translation needs to know of the experiment around a program.
+#[derive(Default)]
+pub(crate) struct Surroundings<'a> {
+    pub name: &'a str,
+    pub title: &'a str,
+    /// One for each broker.
+    pub broker_configs: &'a [&'a BTreeMap<String, String>],
+    pub topics: &'a [Topic],
+    pub clients: &'a [Client],
+    pub programs: &'a [Program],
+    pub has_faults: bool,
+}
+
+impl Surroundings<'_> {
+    /// `None` for an unknown client, a raw client, or a client without a program.
     pub fn java(&self, client: &str) -> Option<JavaListing> {
         // The first pass finds out which signals and counters the programs share.
         let first_pass = self.clients.iter().filter_map(|client| self.translate(&client.name, &[]));
@@ -62,14 +77,22 @@ impl Experiment {
         Some(JavaListing {
             line_of: (0..writer.program.lines.len() as u32).map(|line| highlighted(&listing, line)).collect(),
             lines: listing.into_iter().map(|line| line.text).collect(),
-            complete: file::complete(&writer, self, &class_name),
+            complete: file::complete(&writer, &class_name),
             class_name,
         })
     }
 
     fn translate<'a>(&'a self, name: &str, peers: &'a [Peer]) -> Option<Writer<'a>> {
         let client = self.client(name).filter(|client| client.kind != ClientKind::Raw)?;
-        Some(Writer::translate(self.program_of(name)?, client, Some(self), peers))
+        Some(Writer::translate(self.program_of(name)?, client, self, peers))
+    }
+
+    fn client(&self, name: &str) -> Option<&Client> {
+        self.clients.iter().find(|client| client.name == name)
+    }
+
+    fn program_of(&self, client: &str) -> Option<&Program> {
+        self.programs.iter().find(|program| program.client == client)
     }
 }
 

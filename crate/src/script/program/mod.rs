@@ -5,9 +5,9 @@
 use serde::{Deserialize, Serialize};
 
 use crate::client::{ConsumerInterceptor, ConsumerPlugins, Partitioner, ProducerInterceptor, ProducerPlugins};
-use crate::experiment::ClientKind;
 use crate::node::{AdminCommand, ConsumerRecord, Duration, RawField};
 use crate::ordered::BTreeMap;
+use crate::script::ClientKind;
 use crate::script::expression::Expr;
 use crate::script::expression::placeholder::record_field;
 use crate::script::question::{QueryKind, Question};
@@ -18,8 +18,9 @@ mod parse;
 pub mod plugins;
 mod statement;
 
+pub(crate) use java::Surroundings;
 pub use java::{JavaLine, JavaListing};
-pub use parse::{Announced, parse};
+pub use parse::Announced;
 pub(crate) use parse::{Parsed, STATEMENTS, parse_all};
 use plugins::{Interceptor, PartitionerRules};
 pub use statement::{ConsumerCall, DatabaseCall, Offsets, PollGoal, Query, TransactionCall, WorkersCall};
@@ -27,6 +28,8 @@ pub(crate) use statement::{POLL_UNTIL_TIMEOUT, QUERY_INTERVAL};
 
 #[doc(hidden)]
 pub use self::StatementKind as What;
+#[doc(hidden)]
+pub use crate::compat::script::parse_program as parse;
 
 /// A client's program: its lines as the reader sees them, and what they do.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -352,9 +355,10 @@ impl Template {
         filled + rest
     }
 
-    /// As [`Template::fill`], with a record's fields. A null key, value or header is empty.
-    pub fn fill_for(&self, iteration: u64, record: &ConsumerRecord) -> String {
-        self.fill_with(iteration, &[], Some((record, 0)))
+    /// The 10 of its first `{i % 10}`.
+    pub(crate) fn modulus(&self) -> Option<u64> {
+        std::iter::successors(next_word(&self.0), |(_, _, after)| next_word(after))
+            .find_map(|(_, word, _)| modulus(word))
     }
 }
 

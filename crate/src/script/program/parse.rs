@@ -1,13 +1,12 @@
 //! Parses a program, line by line. An error in one line does not hide the errors in the others.
 
 use super::{ConsumerCall, On, Program, StatementKind, Step};
-use crate::experiment::ClientKind;
+use crate::message::{Message, message};
 use crate::node::Duration;
 use crate::pasted::half_width;
-use crate::script::Names;
-use crate::script::syntax::{
-    Cursor, DURATION, SyntaxError, did_you_mean, excerpt, is_identifier, is_name, is_word, outside_strings,
-};
+use crate::script::syntax::{Cursor, ParseError, is_identifier, is_name, is_word, outside_strings};
+use crate::script::{ClientKind, Names};
+use crate::spelling::{excerpt, nearest};
 
 mod admin;
 mod announced;
@@ -26,7 +25,7 @@ mod workers;
 pub use announced::Announced;
 use plugins::Plugin;
 
-type Read<T> = Result<T, SyntaxError>;
+type Read<T> = Result<T, ParseError>;
 
 /// What a line can begin with.
 pub(crate) const STATEMENTS: &[&str] = &[
@@ -89,20 +88,14 @@ const ERRORS_MAX: usize = 20;
 /// How deep blocks may nest.
 const DEPTH_MAX: usize = 32;
 
-/// Parses the program of `client`, and returns its first error.
-pub fn parse(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> Result<Program, SyntaxError> {
-    let Parsed { program, errors, .. } = parse_all(client, kind, text, names);
-    errors.into_iter().next().map_or(Ok(program), Err)
-}
-
 pub(crate) struct Parsed {
     /// If there are errors, it must not be run, but it still declares its names.
     pub program: Program,
-    pub errors: Vec<SyntaxError>,
-    pub warnings: Vec<SyntaxError>,
+    pub errors: Vec<ParseError>,
+    pub warnings: Vec<ParseError>,
 }
 
-/// As [`parse`], with all errors.
+/// As [`Program::parse`], with all errors.
 pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> Parsed {
     let mut parser = Parser {
         names,
@@ -133,8 +126,8 @@ pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Name
         parser.errors.extend(errors.into_iter().filter_map(Result::err));
     }
     if parser.program.steps.is_empty() && parser.errors.is_empty() {
-        let message = "a program needs at least one statement".to_string();
-        parser.errors.push(SyntaxError { line: 1, column: 1, message });
+        let message = message!("program-empty");
+        parser.errors.push(ParseError { line: 1, column: 1, message });
     }
     Parsed { program: parser.program, errors: parser.errors, warnings }
 }
@@ -153,19 +146,19 @@ struct Parser<'a> {
     indents: Vec<String>,
     /// The depth of the previous statement, if it was invalid. Its `on` lines are skipped.
     invalid_at: Option<usize>,
-    errors: Vec<SyntaxError>,
+    errors: Vec<ParseError>,
 }
 
 impl Parser<'_> {
     /// The cursor is at the start of `text`, and ends before its comment.
-    fn line(&mut self, text: &str, cursor: &mut Cursor<'_>) -> Result<(), SyntaxError> {
+    fn line(&mut self, text: &str, cursor: &mut Cursor<'_>) -> Result<(), ParseError> {
         let (index, code) = (self.program.lines.len() as u32, cursor.rest());
         self.program.lines.push(text.to_string());
         if cursor.is_at_end() {
             return Ok(());
         }
         let Some(depth) = self.depth_of(&code[..cursor.place()]) else {
-            return Err(cursor.error("this indentation matches no enclosing line: use the same spaces or tabs"));
+            return Err(cursor.parse_error(message!("program-unmatched-indentation")));
         };
         if self.plugin(cursor, index, depth)? {
             return expect_end(cursor);
@@ -175,12 +168,12 @@ impl Parser<'_> {
             return if is_skipped { Ok(()) } else { self.callback(cursor, index, depth) };
         }
         if depth > self.open.len() {
-            return Err(cursor.error("unexpected indentation: a block starts with a line that ends in `:`"));
+            return Err(cursor.parse_error(message!("program-unexpected-indentation")));
         }
         self.close_blocks(depth);
         let step = self.program.steps.len() as u32;
         let parsed = match depth > DEPTH_MAX {
-            true => Err(cursor.error(format!("blocks can be nested at most {DEPTH_MAX} levels deep"))),
+            true => Err(cursor.parse_error(message!("program-too-deep", max = DEPTH_MAX))),
             false => self.statement(cursor).and_then(|what| expect_end(cursor).map(|()| what)),
         };
         self.invalid_at = parsed.is_err().then_some(depth);
@@ -215,8 +208,8 @@ impl Parser<'_> {
             let end = self.program.steps.len() as u32;
             let Some(Step { line, what, .. }) = self.program.steps.get_mut(head as usize) else { continue };
             if head + 1 == end && self.invalid_at.is_none() {
-                let message = "this block needs at least one indented line below it".to_string();
-                self.errors.push(SyntaxError { line: *line + 1, column: 1, message });
+                let message = message!("program-empty-block");
+                self.errors.push(ParseError { line: *line + 1, column: 1, message });
             }
             what.set_block_end(end);
             let line = *line;
@@ -224,7 +217,7 @@ impl Parser<'_> {
         }
     }
 
-    fn statement(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
+    fn statement(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, ParseError> {
         let place = cursor.place();
         let word = cursor.run(is_identifier);
         if !word.is_empty() && cursor.take("=") {
@@ -232,8 +225,7 @@ impl Parser<'_> {
         }
         if !word.is_empty() && cursor.clone().take("+=") {
             let word = excerpt(word);
-            let fix = format!("to count records, write `handle as {word}` and read `{word}.count`");
-            return Err(cursor.error_at(place, format!("`+=` can only follow `on ok:` or another `on`: {fix}")));
+            return Err(cursor.parse_error_at(place, message!("program-misplaced-increment", word)));
         }
         self.reject_if_share(cursor, place, share::keyword_problem(word))?;
         match word {
@@ -258,16 +250,16 @@ impl Parser<'_> {
             "await" if cursor.take_word("send") => self.send(cursor, true),
             "await" if cursor.is_at_end() => match self.has_sent() {
                 true => Ok(StatementKind::Await),
-                false => Err(cursor.error_at(place, "`await` needs an earlier `send`")),
+                false => Err(cursor.parse_error_at(place, message!("program-await-without-send"))),
             },
-            "await" => Err(cursor.error("only a send can be awaited: expected `send(` or the end of the line")),
+            "await" => Err(cursor.parse_error(message!("program-not-awaitable"))),
             "print" => self.print(cursor),
             "construct" => self.construct(cursor),
             "flush" => Ok(StatementKind::Flush),
             "close" => Ok(StatementKind::Close),
             "wait" => self.wait(cursor),
             // [`Announced`] has already collected this label.
-            "reach" => Ok(StatementKind::Reach { label: self.names.label(cursor)?.to_string() }),
+            "reach" => Ok(StatementKind::Reach { label: self.names.parse_label(cursor)?.to_string() }),
             "poll" if cursor.take_word("until") => self.consumer_call(cursor, place, word),
             "poll" => Ok(StatementKind::Poll(span(cursor)?)),
             "assign" | "seek" => self.assign_or_seek(cursor, word),
@@ -279,38 +271,37 @@ impl Parser<'_> {
             }
             "drain" => {
                 expect(cursor, "(")?;
-                let topic = self.names.topic(cursor)?.to_string();
+                let topic = self.names.parse_topic(cursor)?.to_string();
                 expect(cursor, ")")?;
                 Ok(StatementKind::Drain { topic })
             }
             "create_topic" | "delete_topic" | "create_partitions" | "alter_config" | "elect" | "delete_records"
             | "reassign" => self.admin(cursor, place, word).map(StatementKind::Admin),
-            "" => Err(cursor.error("expected a statement")),
-            "sleep" => Err(cursor.error_at(place, "unknown statement `sleep`: use `wait`, e.g. `wait 1 s`")),
-            "elif" | "elsif" | "elseif" => {
-                Err(cursor.error_at(place, format!("unknown statement `{word}`: use `else if`")))
-            }
+            "" => Err(cursor.parse_error(message!("program-expected-statement"))),
+            "sleep" => Err(cursor.parse_error_at(place, message!("program-use-wait"))),
+            "elif" | "elsif" | "elseif" => Err(cursor.parse_error_at(place, message!("program-use-else-if", word))),
             other => {
-                let mut fix = did_you_mean(other, STATEMENTS.iter().copied());
-                if fix.is_empty() {
-                    fix = format!(": expected one of {}", STATEMENTS.join(", "));
-                }
-                Err(cursor.error_at(place, format!("unknown statement `{}`{fix}", excerpt(other))))
+                let unknown = message!("program-unknown-statement", word = excerpt(other));
+                let message = match nearest(other, STATEMENTS.iter().copied()) {
+                    None => unknown.with_detail(&expected_one_of(STATEMENTS)),
+                    Some(nearest) => message!("did-you-mean", message = unknown, nearest),
+                };
+                Err(cursor.parse_error_at(place, message))
             }
         }
     }
 
-    fn print(&self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
+    fn print(&self, cursor: &mut Cursor<'_>) -> Result<StatementKind, ParseError> {
         if !cursor.take_word("config") {
             return self.text(cursor).map(StatementKind::Print);
         }
         match cursor.run(is_name) {
-            "" => Err(cursor.error("expected a configuration key, e.g. `linger.ms`")),
+            "" => Err(cursor.parse_error(message!("program-expected-config-key"))),
             key => Ok(StatementKind::PrintConfig { key: key.to_string() }),
         }
     }
 
-    fn wait(&self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
+    fn wait(&self, cursor: &mut Cursor<'_>) -> Result<StatementKind, ParseError> {
         if cursor.take_word("until") {
             return self.condition(cursor, self.kind == ClientKind::Admin).map(StatementKind::WaitUntil);
         }
@@ -318,22 +309,22 @@ impl Parser<'_> {
             return span(cursor).map(StatementKind::Wait);
         }
         let place = cursor.place();
-        let client = self.names.client(cursor)?;
+        let client = self.names.parse_client(cursor)?;
         if client == self.program.client {
-            return Err(cursor.error_at(place, "a program cannot wait for itself"));
+            return Err(cursor.parse_error_at(place, message!("program-waits-for-itself")));
         }
         Ok(StatementKind::WaitFor { client: client.to_string() })
     }
 
-    fn require_kind(&self, kind: ClientKind, cursor: &Cursor<'_>, place: usize, word: &str) -> Result<(), SyntaxError> {
+    fn require_kind(&self, kind: ClientKind, cursor: &Cursor<'_>, place: usize, word: &str) -> Result<(), ParseError> {
         if self.kind == kind {
             return Ok(());
         }
         let kind = kind.name();
-        Err(cursor.error_at(place, format!("`{word}` needs a client with `kind = \"{kind}\"`")))
+        Err(cursor.parse_error_at(place, message!("program-needs-kind", word, kind)))
     }
 
-    fn require_consumer(&self, cursor: &Cursor<'_>, place: usize, word: &str) -> Result<(), SyntaxError> {
+    fn require_consumer(&self, cursor: &Cursor<'_>, place: usize, word: &str) -> Result<(), ParseError> {
         if self.kind.is_consumer() { Ok(()) } else { self.require_kind(ClientKind::Consumer, cursor, place, word) }
     }
 
@@ -342,14 +333,18 @@ impl Parser<'_> {
     }
 
     /// `construct producer(acks=1, client.id="a b")`.
-    fn construct(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
+    fn construct(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, ParseError> {
         let place = cursor.place();
         let kind = match cursor.run(is_name) {
             "producer" => ClientKind::Producer,
             "consumer" => ClientKind::Consumer,
             "share-consumer" => ClientKind::ShareConsumer,
             "admin" => ClientKind::Admin,
-            _ => return Err(cursor.error_at(place, "expected one of producer, consumer, share-consumer, admin")),
+            _ => {
+                return Err(
+                    cursor.parse_error_at(place, expected_one_of(&["producer", "consumer", "share-consumer", "admin"]))
+                );
+            }
         };
         Ok(StatementKind::Construct { kind, config: control::client_config(cursor)? })
     }
@@ -378,9 +373,15 @@ impl Parser<'_> {
 }
 
 impl Program {
+    /// Parses the program of `client`, and returns its first error.
+    pub(crate) fn parse(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> Result<Program, ParseError> {
+        let Parsed { program, errors, .. } = parse_all(client, kind, text, names);
+        errors.into_iter().next().map_or(Ok(program), Err)
+    }
+
     /// An error at the first character of a statement.
-    pub(crate) fn error_at(&self, step: &Step, message: String) -> SyntaxError {
-        Cursor::new(step.line + 1, self.lines.get(step.line as usize).map_or("", String::as_str)).error(message)
+    pub(crate) fn error_at(&self, step: &Step, message: Message) -> ParseError {
+        Cursor::new(step.line + 1, self.lines.get(step.line as usize).map_or("", String::as_str)).parse_error(message)
     }
 }
 
@@ -411,8 +412,12 @@ fn index_of(names: &mut Vec<String>, name: &str) -> u32 {
     at as u32
 }
 
-fn expect(cursor: &mut Cursor<'_>, token: &str) -> Result<(), SyntaxError> {
-    if cursor.take(token) { Ok(()) } else { Err(cursor.error(format!("expected `{token}`"))) }
+fn expect(cursor: &mut Cursor<'_>, token: &str) -> Result<(), ParseError> {
+    if cursor.take(token) { Ok(()) } else { Err(cursor.parse_error(message!("syntax-expected-token", token))) }
+}
+
+fn expected_one_of(words: &[&str]) -> Message {
+    message!("syntax-expected-one-of", words = words.join(", "))
 }
 
 /// One or more items with commas between them.
@@ -424,16 +429,18 @@ fn separated<T>(cursor: &mut Cursor<'_>, item: impl Fn(&mut Cursor<'_>) -> Read<
     Ok(items)
 }
 
-fn expect_end(cursor: &mut Cursor<'_>) -> Result<(), SyntaxError> {
+fn expect_end(cursor: &mut Cursor<'_>) -> Result<(), ParseError> {
     if cursor.is_at_end() {
         return Ok(());
     }
     let place = cursor.place();
-    Err(cursor.error_at(place, format!("unexpected `{}`: expected the end of the line", excerpt(cursor.rest()))))
+    Err(cursor.parse_error_at(place, message!("program-trailing-text", rest = excerpt(cursor.rest()))))
 }
 
-fn span(cursor: &mut Cursor<'_>) -> Result<Duration, SyntaxError> {
-    cursor.duration().ok_or_else(|| cursor.error(format!("expected {DURATION}")))
+fn span(cursor: &mut Cursor<'_>) -> Result<Duration, ParseError> {
+    cursor
+        .duration()
+        .ok_or_else(|| cursor.parse_error(message!("syntax-expected-duration", example = message!("duration-example"))))
 }
 
 #[cfg(test)]

@@ -1,10 +1,11 @@
 //! Reads the arguments of the functions of narration.
 
-use super::{Parser, Typed};
-use crate::experiment::Party;
+use super::{Parser, Subject, Typed};
+use crate::message::{Message, message};
+use crate::script::Party;
 use crate::script::expression::observation::{MARK_KINDS, Parameter, signatures};
 use crate::script::expression::{Argument, Expr, Type};
-use crate::script::syntax::{SyntaxError, did_you_mean, is_bare, is_identifier, is_name};
+use crate::script::syntax::{ParseError, is_bare, is_identifier, is_name};
 use crate::wire::api;
 
 impl Parser<'_, '_> {
@@ -14,7 +15,7 @@ impl Parser<'_, '_> {
     }
 
     /// Reads arguments up to the closing bracket. Their number selects the signature.
-    pub(super) fn observed(&mut self, function: &str) -> Result<Typed, SyntaxError> {
+    pub(super) fn observed(&mut self, function: &str) -> Result<Typed, ParseError> {
         let mut arguments = Vec::new();
         for (_, observation, parameters, result) in signatures().filter(|(name, ..)| *name == function) {
             for parameter in parameters.iter().skip(arguments.len()) {
@@ -27,41 +28,44 @@ impl Parser<'_, '_> {
                 return Ok((Expr::Observed(observation, arguments), result));
             }
         }
-        Err(self.cursor.error(format!("expected `)`: `{function}` takes no further argument")))
+        Err(self.cursor.parse_error(message!("expression-extra-argument", function)))
     }
 
-    fn argument(&mut self, function: &str, parameter: Parameter) -> Result<Argument, SyntaxError> {
+    fn argument(&mut self, function: &str, parameter: Parameter) -> Result<Argument, ParseError> {
         self.cursor.skip_spaces();
         Ok(match parameter {
-            Parameter::Partition => Argument::Partition(self.names.partition(&mut self.cursor)?),
+            Parameter::Partition => Argument::Partition(self.names.parse_partition(&mut self.cursor)?),
             Parameter::ClientOrNode if self.cursor.clone().run(is_name).parse::<i32>().is_ok() => {
-                Argument::Party(Party::Node(self.names.node(&mut self.cursor)?))
+                Argument::Party(Party::Node(self.names.parse_node(&mut self.cursor)?))
             }
             Parameter::Client | Parameter::ClientOrNode => Argument::Party(Party::Client(self.client()?)),
             Parameter::Node => Argument::Value(self.node()?),
             Parameter::Name => match self.cursor.string_or_run(is_bare)?.as_str() {
-                "" => return Err(self.cursor.error("expected a group id or a transactional id")),
+                "" => return Err(self.cursor.parse_error(message!("expression-expected-id"))),
                 name => Argument::Name(name.to_string()),
             },
             Parameter::Table => Argument::Name(self.table()?),
-            Parameter::Ids => Argument::Value(self.operand(0, Type::List, &format!("argument 1 of `{function}`"))?),
-            Parameter::Integer => {
-                Argument::Value(self.operand(0, Type::Number, &format!("argument 2 of `{function}`"))?)
+            Parameter::Ids => {
+                Argument::Value(self.operand(0, Type::List, Subject::Argument { number: 1, function })?)
             }
-            Parameter::MarkKind => Argument::MarkKind(self.one_of("kind of event", MARK_KINDS)?),
+            Parameter::Integer => {
+                Argument::Value(self.operand(0, Type::Number, Subject::Argument { number: 2, function })?)
+            }
+            Parameter::MarkKind => {
+                Argument::MarkKind(self.one_of(MARK_KINDS, |name| message!("expression-unknown-event", name))?)
+            }
             Parameter::Api => {
                 let apis: Vec<_> = api::all().iter().map(|api| (api.name, api.key.0)).collect();
-                Argument::ApiKey(self.one_of("API", &apis)?)
+                Argument::ApiKey(self.one_of(&apis, |name| message!("expression-unknown-api", name))?)
             }
         })
     }
 
-    fn one_of<T: Copy>(&mut self, what: &str, all: &[(&str, T)]) -> Result<T, SyntaxError> {
+    fn one_of<T: Copy>(&mut self, all: &[(&str, T)], unknown: fn(&str) -> Message) -> Result<T, ParseError> {
         let place = self.cursor.place();
         let word = self.cursor.run(is_name);
         all.iter().find(|(name, _)| *name == word).map(|(_, value)| *value).ok_or_else(|| {
-            let near = did_you_mean(word, all.iter().map(|(name, _)| *name));
-            self.cursor.error_at(place, format!("there is no {what} `{word}`{near}"))
+            self.cursor.parse_error_at(place, unknown(word).suggesting(word, all.iter().map(|(name, _)| *name)))
         })
     }
 }
@@ -69,7 +73,7 @@ impl Parser<'_, '_> {
 #[cfg(test)]
 mod tests {
     use crate::script::Names;
-    use crate::script::expression::{Type, observation, parse};
+    use crate::script::expression::{Type, parse_fact, parse_narration};
 
     fn names() -> Names<'static> {
         let (clients, topics, tables) = (vec!["Producer"], vec![("t", 1)], vec!["orders"]);
@@ -86,7 +90,7 @@ mod tests {
             ("events(batch-retried, Producer) + requests(Produce) + lag(\"my group\") + now()", Type::Number),
             ("status(1)", Type::Text),
         ] {
-            assert_eq!(observation(text, &names()).map(|(_, found)| found), Ok(expected), "{text}");
+            assert_eq!(parse_narration(text, &names()).map(|(_, found)| found), Ok(expected), "{text}");
         }
     }
 
@@ -101,13 +105,16 @@ mod tests {
             ("leader(t-0, 1)", "column 11: expected `)`: `leader` takes no further argument"),
             ("values(1)", "column 8: this is a number, but argument 1 of `values` must be a list of numbers"),
         ] {
-            assert_eq!(observation(text, &names()).expect_err(text).to_string(), format!("line 1, {expected}"));
+            assert_eq!(parse_narration(text, &names()).expect_err(text).to_string(), format!("line 1, {expected}"));
         }
     }
 
     #[test]
     fn a_fact_cannot_read_the_simulator() {
-        let error = parse("now() > 1 s", &names()).unwrap_err();
-        assert_eq!(error.message, "`now` reads the simulator: use it only in [[step]], [[counter]] and [[bar]]");
+        let error = parse_fact("now() > 1 s", &names()).unwrap_err();
+        assert_eq!(
+            error.message.to_string(),
+            "`now` reads the simulator: use it only in [[step]], [[counter]] and [[bar]]"
+        );
     }
 }

@@ -1,13 +1,13 @@
 //! Reads the fields of the current record: `value`, `{value}`, `header(retry)` and `"id-{key}"`.
 
 use super::{Parser, Scope, Typed};
-use crate::script::expression::record::{DELIVERY_COUNT, NO_DELIVERY_COUNT, RECORD_FIELDS};
+use crate::message::message;
+use crate::script::expression::record::{DELIVERY_COUNT, RECORD_FIELDS, no_delivery_count};
 use crate::script::expression::{Expr, RecordField, Type, Value, placeholder};
-use crate::script::syntax::{SyntaxError, excerpt, is_identifier};
+use crate::script::syntax::{ParseError, is_identifier};
+use crate::spelling::excerpt;
 
 pub(super) const HEADER: &str = "header";
-
-const FIELDS: &str = "use `key`, `value`, `offset`, `partition`, `topic` or `header(NAME)`";
 
 impl Parser<'_, '_> {
     pub(super) fn has_record(&self) -> bool {
@@ -27,7 +27,7 @@ impl Parser<'_, '_> {
     }
 
     /// Takes a string if a quote comes next, with the record's fields in it.
-    pub(super) fn string(&mut self) -> Result<Option<Expr>, SyntaxError> {
+    pub(super) fn string(&mut self) -> Result<Option<Expr>, ParseError> {
         let Scope::Record { has_delivery_count } = self.scope else {
             return Ok(self.constant()?.map(|text| Expr::Value(Value::Text(text))));
         };
@@ -43,28 +43,28 @@ impl Parser<'_, '_> {
     }
 
     /// Takes a string in which nothing is replaced. Outside programs, all braces are literal.
-    pub(super) fn constant(&mut self) -> Result<Option<String>, SyntaxError> {
+    pub(super) fn constant(&mut self) -> Result<Option<String>, ParseError> {
         if self.scope == Scope::Program || self.has_record() { self.cursor.constant() } else { self.cursor.string() }
     }
 
     /// What follows the `{` at `brace`.
-    pub(super) fn placeholder(&mut self, brace: usize) -> Result<Typed, SyntaxError> {
+    pub(super) fn placeholder(&mut self, brace: usize) -> Result<Typed, ParseError> {
         let place = self.cursor.place();
         let name = self.cursor.run(is_identifier);
         if !self.has_record() && !self.is_of_record(name) {
-            return Err(self.cursor.error_at(brace, "an expression needs no braces: remove them"));
+            return Err(self.cursor.parse_error_at(brace, message!("expression-needless-braces")));
         }
         let field = self.record_field(place, name)?;
         self.close("}")?;
         Ok(field)
     }
 
-    pub(super) fn record_field(&mut self, place: usize, name: &str) -> Result<Typed, SyntaxError> {
+    pub(super) fn record_field(&mut self, place: usize, name: &str) -> Result<Typed, ParseError> {
         if !self.has_record() {
-            return Err(self.cursor.error_at(place, format!("`{name}` can only be used below `for each record:`")));
+            return Err(self.cursor.parse_error_at(place, message!("program-needs-record", word = name)));
         }
         if name == DELIVERY_COUNT && matches!(self.scope, Scope::Record { has_delivery_count: false }) {
-            return Err(self.cursor.error_at(place, NO_DELIVERY_COUNT));
+            return Err(self.cursor.parse_error_at(place, no_delivery_count()));
         }
         if let Some((_, field, found)) = RECORD_FIELDS.into_iter().find(|(field, ..)| *field == name) {
             return Ok((Expr::Record(field), found));
@@ -73,11 +73,13 @@ impl Parser<'_, '_> {
             return Ok((Expr::Null, Type::Text));
         }
         if name != HEADER || !self.cursor.take("(") {
-            return Err(self.cursor.error_at(place, format!("a record has no field `{}`: {FIELDS}", excerpt(name))));
+            return Err(self
+                .cursor
+                .parse_error_at(place, message!("expression-unknown-record-field", field = excerpt(name))));
         }
         let header = self.cursor.constant_or_word()?;
         if header.is_empty() {
-            return Err(self.cursor.error("expected a header's name"));
+            return Err(self.cursor.parse_error(message!("expression-expected-header")));
         }
         self.close(")")?;
         Ok((Expr::Record(RecordField::Header(header)), Type::Text))

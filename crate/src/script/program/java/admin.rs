@@ -2,11 +2,10 @@
 
 use super::source::{list, partition, string};
 use super::writer::Writer;
-use crate::experiment::ClientKind;
 use crate::node::{AdminCommand, ConfigResource, NewTopic, TopicPartition};
 use crate::script::expression::Expr;
 use crate::script::program::{Query, StatementKind, Step};
-use crate::script::{QueryKind, Question};
+use crate::script::{ClientKind, QueryKind, Question};
 
 /// Java's keywords, and the variables of the generated code.
 const RESERVED: &str = "abstract assert boolean break byte case catch char class const continue default do double else \
@@ -90,9 +89,8 @@ impl Writer<'_> {
 
     /// Whether a share consumer has this `group.id`, from the start or after a `restart`.
     fn is_share_group(&self, id: &str) -> bool {
-        let Some(experiment) = self.experiment else { return false };
-        experiment.clients.iter().filter(|client| client.kind == ClientKind::ShareConsumer).any(|client| {
-            let steps = experiment.program_of(&client.name).into_iter().flat_map(|program| &program.steps);
+        self.surroundings.clients.iter().filter(|client| client.kind == ClientKind::ShareConsumer).any(|client| {
+            let steps = self.surroundings.program_of(&client.name).into_iter().flat_map(|program| &program.steps);
             let later = steps.filter_map(|step| match &step.what {
                 StatementKind::Restart { config, .. } => config.get("group.id")?.as_ref(),
                 _ => None,

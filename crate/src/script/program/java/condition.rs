@@ -1,10 +1,10 @@
 //! Conditions, and the signals and counters through which programs wait for each other.
 
+use super::Surroundings;
 use super::admin::{identifier, request};
 use super::file::class_name;
 use super::source::{comment, list, number, string};
 use super::writer::{Peer, Writer, delivery_count};
-use crate::experiment::Experiment;
 use crate::script::expression::{Expr, Function, Operator, RecordField, SendState, Value};
 use crate::script::program::{Program, StatementKind};
 use crate::script::{Field, QueryKind};
@@ -29,7 +29,12 @@ impl Java {
 impl<'a> Writer<'a> {
     /// An expression that is true while `condition` is `wanted`. The user decides what a client cannot measure.
     pub fn condition(&mut self, condition: &Expr, wanted: bool) -> String {
-        match self.expression(condition, !wanted) {
+        let java = self.expression(condition, !wanted);
+        self.or_ask_user(java, wanted)
+    }
+
+    fn or_ask_user(&self, condition: Option<Java>, wanted: bool) -> String {
+        match condition {
             // javac rejects code that a constant loop condition makes unreachable.
             Some(java) if !java.text.contains(['"', '.']) => format!("Boolean.valueOf({})", java.text),
             Some(java) => java.text,
@@ -139,8 +144,8 @@ impl<'a> Writer<'a> {
     }
 
     fn is_handled(&self, name: &str) -> bool {
-        let programs = self.experiment.map_or(std::slice::from_ref(self.program), |experiment| &experiment.programs);
-        programs
+        self.surroundings
+            .programs
             .iter()
             .flat_map(|program| &program.kept)
             .any(|(known, asks)| known == name && *asks == QueryKind::Records)
@@ -190,7 +195,7 @@ impl<'a> Writer<'a> {
         if predecessors(self.program).any(|(step, _)| step == self.step) {
             return;
         }
-        let label = finished(self.experiment, client);
+        let label = finished(self.surroundings, client);
         let finished = match self.read(&signal_name(&label), &label) {
             Some(label) => format!("reached({label})"),
             None => format!("askUser({})", string(&format!("{client} has finished"))),
@@ -200,10 +205,11 @@ impl<'a> Writer<'a> {
 
     /// Only a wait for the state of the cluster is shown as code.
     pub fn wait_until(&mut self, condition: &Expr) {
-        let java = self.condition(condition, true);
+        let java = self.expression(condition, false);
         let mut questions = Vec::new();
         condition.questions(&mut questions);
-        let is_shown = !questions.is_empty() && !java.starts_with("askUser");
+        let is_shown = !questions.is_empty() && java.is_some();
+        let java = self.or_ask_user(java, true);
         if !is_shown {
             let signal = match condition {
                 Expr::Reached(label) => self.peer_that_writes(&signal_name(label)).map(|peer| (&peer.client, label)),
@@ -228,13 +234,13 @@ pub(super) fn predecessors(program: &Program) -> impl Iterator<Item = (usize, &s
 }
 
 /// The client whose program drives `client`. It differs only for a producer named by `use`.
-pub(super) fn owner<'a>(experiment: &'a Experiment, client: &'a str) -> &'a str {
-    experiment.programs.iter().find(|program| program.used_producer() == Some(client)).map_or(client, |by| &by.client)
+pub(super) fn owner<'a>(surroundings: &Surroundings<'a>, client: &'a str) -> &'a str {
+    surroundings.programs.iter().find(|program| program.used_producer() == Some(client)).map_or(client, |by| &by.client)
 }
 
 /// The label that a program signals at its end.
-pub(super) fn finished(experiment: Option<&Experiment>, client: &str) -> String {
-    experiment.map_or_else(String::new, |experiment| class_name(experiment, owner(experiment, client))) + ".finished"
+pub(super) fn finished(surroundings: &Surroundings<'_>, client: &str) -> String {
+    class_name(surroundings, owner(surroundings, client)) + ".finished"
 }
 
 /// Keeps labels apart from counters.

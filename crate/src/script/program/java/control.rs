@@ -3,10 +3,10 @@
 use super::condition::finished;
 use super::source::{comment, nested, string};
 use super::writer::{Writer, milliseconds, variable};
-use crate::experiment::{Client, ClientKind};
 use crate::node::Duration;
 use crate::ordered::BTreeMap;
 use crate::script::program::{Action, StatementKind, Step};
+use crate::script::{Client, ClientKind};
 
 const NEW_USED_PRODUCER: &str = "producer = new KafkaProducer<>(outputProps);";
 
@@ -39,7 +39,7 @@ impl Writer<'_> {
         for name in &self.program.tables {
             self.hide(&format!("report(\"table\", {0}, db.rows({0}));", string(name)));
         }
-        self.signal(&finished(self.experiment, &self.client.name));
+        self.signal(&finished(self.surroundings, &self.client.name));
     }
 
     fn settings(&mut self, props: &str, client: &Client) {
@@ -60,7 +60,7 @@ impl Writer<'_> {
     }
 
     pub fn use_producer(&mut self, name: &str) {
-        match self.experiment.and_then(|experiment| experiment.client(name)) {
+        match self.surroundings.client(name) {
             Some(producer) => self.settings("outputProps", producer),
             None => self.hide("outputProps = producerProps();"),
         }

@@ -1,11 +1,13 @@
 //! The complete source file around a program's lines: header, imports, fields, `main` and helpers.
 
+use super::Surroundings;
 use super::admin::new_topic;
 use super::condition::{owner, predecessors};
 use super::source::{Line, collect_identifiers, comment, layout, list, pascal_case, string};
 use super::writer::Writer;
-use crate::experiment::{ClientKind, Experiment, Topic};
 use crate::node::NewTopic;
+use crate::script::program::{ConsumerCall, StatementKind};
+use crate::script::{ClientKind, Topic};
 
 /// Fields and helpers. A section starts with `# NAME` and is included if the code uses that identifier, so it must come
 /// before the sections that it uses. Of `NAME shared` and `NAME local`, the first is for programs that share state.
@@ -41,17 +43,18 @@ const IMPORTS: [&str; 19] = [
 ];
 
 /// `ByHandApp` for `by-hand`. No imported class ends in `App`; a name that is taken gets the client's number.
-pub(super) fn class_name(experiment: &Experiment, client: &str) -> String {
+pub(super) fn class_name(surroundings: &Surroundings<'_>, client: &str) -> String {
     let stem = pascal_case(client);
-    let earlier = || experiment.clients.iter().take_while(|other| other.name != client);
+    let earlier = || surroundings.clients.iter().take_while(|other| other.name != client);
     match earlier().any(|other| pascal_case(&other.name).eq_ignore_ascii_case(&stem)) {
         true => format!("{stem}App{}", earlier().count() + 1),
         false => format!("{stem}App"),
     }
 }
 
-pub(super) fn complete(writer: &Writer<'_>, experiment: &Experiment, class: &str) -> String {
-    let main = main_method(writer, experiment);
+pub(super) fn complete(writer: &Writer<'_>, class: &str) -> String {
+    let surroundings = writer.surroundings;
+    let main = main_method(writer);
     let code = indented(&mut writer.classes.iter(), "    ") + &main;
     let mut fields = String::new();
     let mut used = Vec::new();
@@ -61,7 +64,7 @@ pub(super) fn complete(writer: &Writer<'_>, experiment: &Experiment, class: &str
     collect_identifiers(&format!("{fields}{code}"), &mut used);
     let is_shared = writer.partners().next().is_some();
     let variant = if is_shared { " shared" } else { " local" };
-    let directory = format!("{}-state", pascal_case(&experiment.name));
+    let directory = format!("{}-state", pascal_case(surroundings.name));
     let records = if writer.collects_records() { "List" } else { "Iterable" };
     let config = match writer.client.kind {
         ClientKind::Producer => "ProducerConfig",
@@ -91,7 +94,7 @@ pub(super) fn complete(writer: &Writer<'_>, experiment: &Experiment, class: &str
     }
     let body = format!("{imports}\npublic class {class} {{\n{fields}\n{code}{helpers}}}\n");
     let state = uses("STATE").then_some(directory.as_str());
-    format!("{}\n{body}", header(writer, experiment, class, state, body.is_ascii()))
+    format!("{}\n{body}", header(writer, class, state, body.is_ascii()))
 }
 
 /// The margin does not count towards a line's width, so that lines wrap as in the listing.
@@ -103,11 +106,13 @@ fn with_margin(margin: &str, line: &str) -> String {
     if line.is_empty() { "\n".to_string() } else { format!("{margin}{line}\n") }
 }
 
-fn main_method(writer: &Writer<'_>, experiment: &Experiment) -> String {
+fn main_method(writer: &Writer<'_>) -> String {
+    let surroundings = writer.surroundings;
     let mentions = |text: &str| writer.lines.iter().any(|line| line.text.contains(text));
+    let has_pattern = writer.has(|what| matches!(what, StatementKind::Consumer(ConsumerCall::SubscribePattern(_))));
     let mut preamble = vec!["if (args.length > 0) bootstrapServers = args[0];".to_string()];
-    for topic in &experiment.topics {
-        if mentions(&string(&topic.name)) || mentions("Pattern.compile(") {
+    for topic in surroundings.topics {
+        if mentions(&string(&topic.name)) || has_pattern {
             let configs = topic.config.iter().map(|(key, value)| (key.clone(), value.clone())).collect();
             let Topic { name, partitions, replication_factor, assignment, .. } = topic.clone();
             let topic = NewTopic { name, partitions, replication_factor, assignment, configs };
@@ -124,18 +129,19 @@ fn main_method(writer: &Writer<'_>, experiment: &Experiment) -> String {
 }
 
 /// The comment that says how to run the program, and how it differs from the experiment.
-fn header(writer: &Writer<'_>, experiment: &Experiment, class: &str, state: Option<&str>, is_ascii: bool) -> String {
-    let mut cluster = match experiment.brokers().count() {
+fn header(writer: &Writer<'_>, class: &str, state: Option<&str>, is_ascii: bool) -> String {
+    let surroundings = writer.surroundings;
+    let mut cluster = match surroundings.broker_configs.len() {
         1 => "steplog broker --memory".to_string(),
         count => format!("steplog cluster {count} --port 9092"),
     };
-    for (key, value) in experiment.brokers().take(1).flat_map(|node| &node.config) {
+    for (key, value) in surroundings.broker_configs.iter().take(1).copied().flatten() {
         cluster += &format!(" --set {key}={value}");
     }
     let encoding = if is_ascii { "" } else { " -Dfile.encoding=UTF-8" };
     let mut text = [
-        format!("Client {} of the steplog experiment {}:", writer.client.name, experiment.name),
-        experiment.title.en.clone(),
+        format!("Client {} of the steplog experiment {}:", writer.client.name, surroundings.name),
+        surroundings.title.to_string(),
         String::new(),
         "Needs Java 17 and Kafka 4.3. Start a broker, for example with".to_string(),
     ]
@@ -148,9 +154,9 @@ fn header(writer: &Writer<'_>, experiment: &Experiment, class: &str, state: Opti
     let mut note = |note: String| text.push(comment(&note));
     let file = |client: &str| {
         let has_java = writer.peers.iter().any(|peer| peer.client == client);
-        if has_java { class_name(experiment, client) + ".java" } else { client.to_string() }
+        if has_java { class_name(surroundings, client) + ".java" } else { client.to_string() }
     };
-    let earlier = list(&mut predecessors(writer.program).map(|(_, client)| file(owner(experiment, client))));
+    let earlier = list(&mut predecessors(writer.program).map(|(_, client)| file(owner(surroundings, client))));
     if !earlier.is_empty() {
         note(format!("Run first: {earlier}"));
     }
@@ -159,12 +165,12 @@ fn header(writer: &Writer<'_>, experiment: &Experiment, class: &str, state: Opti
         note(format!("Run at the same time, in the same directory: {partners}"));
     }
     if !earlier.is_empty() || !partners.is_empty() {
-        note(format!("All programs: steplog java {} --out DIR", experiment.name));
+        note(format!("All programs: steplog java {} --out DIR", surroundings.name));
     }
     if let Some(directory) = state {
         note(format!("State is kept in ./{directory}. Delete it before you start over."));
     }
-    if !experiment.faults.is_empty() {
+    if surroundings.has_faults {
         note("The experiment also injects broker or network faults. This program does not.".to_string());
     }
     text.iter().map(|line| format!("{}\n", line.trim_end())).collect()

@@ -2,7 +2,7 @@
 
 use super::source::{list, pascal_case, string};
 use super::writer::{Scope, Writer, text};
-use crate::experiment::ClientKind;
+use crate::script::ClientKind;
 use crate::script::program::plugins::{Does, Interceptor, Key, PartitionerRules, To, When};
 
 impl Writer<'_> {

@@ -3,8 +3,8 @@
 use super::control::constructor;
 use super::source::{list, nested, string};
 use super::writer::{Scope, Writer, handles, text, variable};
-use crate::experiment::ClientKind;
 use crate::ordered::BTreeMap;
+use crate::script::ClientKind;
 use crate::script::program::{Datum, On, SendRecord, StatementKind, Step, TransactionCall};
 
 impl Writer<'_> {

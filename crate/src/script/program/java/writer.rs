@@ -1,13 +1,13 @@
 //! The state of one program's translation, and the dispatch of its statements.
 
-use super::JavaLine;
 use super::condition::field_as_text;
 use super::source::{Line, comment, layout, nested, number, partition, string};
-use crate::experiment::{Client, ClientKind, Experiment};
+use super::{JavaLine, Surroundings};
 use crate::node::Duration;
 use crate::script::expression::placeholder::header_name;
 use crate::script::expression::{DELIVERY_COUNT, RecordField};
 use crate::script::program::{Action, BRACE, On, Program, StatementKind, Step, Template, modulus, next_word};
+use crate::script::{Client, ClientKind};
 
 /// The signals and counters that a program of the experiment uses.
 pub(super) struct Peer {
@@ -19,7 +19,7 @@ pub(super) struct Peer {
 pub(super) struct Writer<'a> {
     pub program: &'a Program,
     pub client: &'a Client,
-    pub experiment: Option<&'a Experiment>,
+    pub surroundings: &'a Surroundings<'a>,
     /// Every program that has Java, this one included. Empty while they are not known.
     pub peers: &'a [Peer],
     /// The partitioner and the interceptors.
@@ -48,12 +48,23 @@ impl<'a> Writer<'a> {
     pub fn translate(
         program: &'a Program,
         client: &'a Client,
-        experiment: Option<&'a Experiment>,
+        surroundings: &'a Surroundings<'a>,
         peers: &'a [Peer],
     ) -> Writer<'a> {
         let (classes, lines, results, reads, writes) = Default::default();
-        let mut writer =
-            Writer { program, client, experiment, peers, classes, lines, results, reads, writes, step: 0, line: None };
+        let mut writer = Writer {
+            program,
+            client,
+            surroundings,
+            peers,
+            classes,
+            lines,
+            results,
+            reads,
+            writes,
+            step: 0,
+            line: None,
+        };
         let plugin_settings = writer.plugins();
         writer.classes = std::mem::take(&mut writer.lines);
         writer.main(&plugin_settings);

@@ -1,8 +1,9 @@
 //! Parses the statements with which an admin client changes the cluster, such as `elect(t-0, unclean)`.
 
 use super::{Parser, Read, expect, query, separated};
-use crate::experiment::ClientKind;
+use crate::message::message;
 use crate::node::{AdminCommand, ConfigResource, NewTopic};
+use crate::script::ClientKind;
 use crate::script::syntax::{Cursor, is_bare, is_name, is_word};
 
 /// A key and its value; `None` deletes the key.
@@ -14,9 +15,9 @@ impl Parser<'_> {
         expect(cursor, "(")?;
         let command = match word {
             "create_topic" => AdminCommand::CreateTopics { topics: vec![new_topic(cursor)?] },
-            "delete_topic" => AdminCommand::DeleteTopics { topics: vec![self.names.topic(cursor)?.to_string()] },
+            "delete_topic" => AdminCommand::DeleteTopics { topics: vec![self.names.parse_topic(cursor)?.to_string()] },
             "create_partitions" => {
-                let topic = self.names.topic(cursor)?.to_string();
+                let topic = self.names.parse_topic(cursor)?.to_string();
                 expect(cursor, ",")?;
                 AdminCommand::CreatePartitions { topic, total: number(cursor)? }
             }
@@ -26,7 +27,7 @@ impl Parser<'_> {
                 AdminCommand::AlterConfigs { resource, changes: separated(cursor, change)? }
             }
             _ => {
-                let partition = self.names.partition(cursor)?;
+                let partition = self.names.parse_partition(cursor)?;
                 expect(cursor, ",")?;
                 let place = cursor.place();
                 match word {
@@ -34,14 +35,20 @@ impl Parser<'_> {
                         let unclean = match cursor.run(is_word) {
                             "preferred" => false,
                             "unclean" => true,
-                            _ => return Err(cursor.error_at(place, "expected `preferred` or `unclean`")),
+                            _ => {
+                                return Err(cursor.parse_error_at(
+                                    place,
+                                    message!("syntax-expected-either", first = "preferred", second = "unclean"),
+                                ));
+                            }
                         };
                         AdminCommand::ElectLeaders { partition, unclean }
                     }
                     "reassign" => AdminCommand::Reassign { partition, replicas: nodes(cursor)? },
                     _ => {
                         let offset = cursor.run(is_word).parse();
-                        let offset = offset.map_err(|_| cursor.error_at(place, "expected the first offset to keep"))?;
+                        let offset = offset
+                            .map_err(|_| cursor.parse_error_at(place, message!("program-expected-first-offset")))?;
                         AdminCommand::DeleteRecords { partition, offset }
                     }
                 }
@@ -59,8 +66,8 @@ impl Parser<'_> {
             return query::id(cursor).map(ConfigResource::Group);
         }
         Ok(match cursor.take_word("node") {
-            true => ConfigResource::Broker(self.names.node(cursor)?),
-            false => ConfigResource::Topic(self.names.topic(cursor)?.to_string()),
+            true => ConfigResource::Broker(self.names.parse_node(cursor)?),
+            false => ConfigResource::Topic(self.names.parse_topic(cursor)?.to_string()),
         })
     }
 }
@@ -70,7 +77,7 @@ fn new_topic(cursor: &mut Cursor<'_>) -> Read<NewTopic> {
     let place = cursor.place();
     let name = cursor.constant_or_word()?;
     if name.is_empty() {
-        return Err(cursor.error_at(place, "expected the new topic's name"));
+        return Err(cursor.parse_error_at(place, message!("program-expected-new-topic")));
     }
     let mut topic = NewTopic { name, partitions: 1, replication_factor: 1, ..NewTopic::default() };
     while cursor.take(",") {
@@ -85,7 +92,7 @@ fn new_topic(cursor: &mut Cursor<'_>) -> Read<NewTopic> {
         } else {
             let place = cursor.place();
             let (key, value) = change(cursor)?;
-            let value = value.ok_or_else(|| cursor.error_at(place, "a setting of a new topic cannot be null"))?;
+            let value = value.ok_or_else(|| cursor.parse_error_at(place, message!("program-null-topic-setting")))?;
             topic.configs.push((key, value));
         }
     }
@@ -102,7 +109,7 @@ fn nodes(cursor: &mut Cursor<'_>) -> Read<Vec<i32>> {
 
 pub(super) fn number<N: std::str::FromStr>(cursor: &mut Cursor<'_>) -> Read<N> {
     let place = cursor.place();
-    cursor.run(is_word).parse().map_err(|_| cursor.error_at(place, "expected a whole number"))
+    cursor.run(is_word).parse().map_err(|_| cursor.parse_error_at(place, message!("syntax-expected-integer")))
 }
 
 /// `retention.ms=1000`, `cleanup.policy="compact,delete"`, `retention.ms=null`.
@@ -110,7 +117,7 @@ pub(super) fn change(cursor: &mut Cursor<'_>) -> Read<Change> {
     let place = cursor.place();
     let key = cursor.run(is_name).to_string();
     if key.is_empty() || !cursor.take("=") {
-        return Err(cursor.error_at(place, "expected a key and its value, e.g. `acks=1`"));
+        return Err(cursor.parse_error_at(place, message!("program-expected-setting")));
     }
     let value = cursor
         .constant()?

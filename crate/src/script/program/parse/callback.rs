@@ -1,15 +1,16 @@
 //! Parses the `on` lines below a statement: its callbacks, exception handlers and rebalance listener.
 
 use super::{Parser, expect, expect_end, index_of, share};
+use crate::message::message;
 use crate::script::expression::placeholder::EXCEPTION;
 use crate::script::program::{Action, Callback, On, StatementKind};
-use crate::script::syntax::{Cursor, SyntaxError, is_identifier, is_word};
+use crate::script::syntax::{Cursor, ParseError, is_identifier, is_word};
 
 /// The placeholders of a successful send.
 const METADATA: [&str; 5] = ["topic", "partition", "offset", "timestamp", "metadata"];
 
 impl Parser<'_> {
-    pub(super) fn callback(&mut self, cursor: &mut Cursor<'_>, line: u32, depth: usize) -> Result<(), SyntaxError> {
+    pub(super) fn callback(&mut self, cursor: &mut Cursor<'_>, line: u32, depth: usize) -> Result<(), ParseError> {
         let place = cursor.place();
         cursor.take("on");
         let on = match cursor.run(is_word) {
@@ -20,19 +21,18 @@ impl Parser<'_> {
             "revoked" => On::Revoked,
             "lost" => On::Lost,
             _ => {
-                return Err(
-                    cursor.error_at(place, "expected `on` and one of ok, error, throw, assigned, revoked, lost")
-                );
+                let words = "ok, error, throw, assigned, revoked, lost";
+                return Err(cursor.parse_error_at(place, message!("program-expected-callback", words)));
             }
         };
         expect(cursor, ":")?;
         let Some(step) = self.callback_target(on, depth) else {
-            let of = match on {
-                On::Throw => "a send",
-                On::Ok | On::Error => "a client call that can fail",
-                On::Assigned | On::Revoked | On::Lost => "`subscribe`",
+            let message = match on {
+                On::Throw => message!("program-callback-needs-send"),
+                On::Ok | On::Error => message!("program-callback-needs-call"),
+                On::Assigned | On::Revoked | On::Lost => message!("program-callback-needs-subscribe"),
             };
-            return Err(cursor.error_at(place, format!("this line must be indented directly below {of}")));
+            return Err(cursor.parse_error_at(place, message));
         };
         let words: &[&str] = match (on, &step.what) {
             (On::Ok, StatementKind::Send(_)) => &METADATA,
@@ -60,15 +60,15 @@ impl Parser<'_> {
     }
 
     /// `name += 1`.
-    fn counter(&mut self, cursor: &mut Cursor<'_>) -> Result<u32, SyntaxError> {
+    fn counter(&mut self, cursor: &mut Cursor<'_>) -> Result<u32, ParseError> {
         let place = cursor.place();
         let name = cursor.run(is_identifier);
         if name.is_empty() {
-            return Err(cursor.error_at(place, "expected a counter such as `successes += 1`, or `print \"…\"`"));
+            return Err(cursor.parse_error_at(place, message!("program-expected-counter")));
         }
         if crate::script::expression::is_measured(name) {
-            let message = format!("`{name}` is a built-in measure: give the counter another name, e.g. `{name}_count`");
-            return Err(cursor.error_at(place, message));
+            let message = message!("program-counter-is-measure", name);
+            return Err(cursor.parse_error_at(place, message));
         }
         expect(cursor, "+=")?;
         expect(cursor, "1")?;

@@ -1,11 +1,11 @@
 //! Parses the statements of consumers and transactional producers.
 
 use super::{Parser, Read, admin, expect, separated, share};
-use crate::experiment::ClientKind;
+use crate::message::message;
 use crate::node::TopicPartition;
-use crate::script::QueryKind;
 use crate::script::program::{ConsumerCall, Offsets, PollGoal, StartAt, StatementKind, TransactionCall};
 use crate::script::syntax::{Cursor, is_identifier, is_name, is_word};
+use crate::script::{ClientKind, QueryKind};
 
 /// The result that counts processed records, unless `handle as` names another.
 pub(super) const HANDLED: &str = "handled";
@@ -35,7 +35,7 @@ impl Parser<'_> {
             // A regular expression has its own escapes.
             ConsumerCall::SubscribePattern(pattern.text.to_string())
         } else {
-            ConsumerCall::Subscribe(separated(cursor, |cursor| self.names.topic(cursor).map(str::to_string))?)
+            ConsumerCall::Subscribe(separated(cursor, |cursor| self.names.parse_topic(cursor).map(str::to_string))?)
         };
         expect(cursor, ")")?;
         Ok(call)
@@ -43,7 +43,7 @@ impl Parser<'_> {
 
     fn poll_goal(&self, cursor: &mut Cursor<'_>) -> Read<PollGoal> {
         let goal = match cursor.rest().split_whitespace().collect::<Vec<_>>()[..] {
-            [] => return Err(cursor.error("expected `5 records`, `assigned`, `caught up` or a condition")),
+            [] => return Err(cursor.parse_error(message!("program-expected-poll-goal"))),
             ["assigned"] => PollGoal::Assigned,
             ["caught", "up"] => PollGoal::CaughtUp,
             [_, "record" | "records"] => PollGoal::Records(admin::number(cursor)?),
@@ -64,7 +64,7 @@ impl Parser<'_> {
             self.require_record(cursor, place, "record")?;
             Offsets::Record
         } else {
-            let partition = self.names.partition(cursor)?;
+            let partition = self.names.parse_partition(cursor)?;
             expect(cursor, ",")?;
             Offsets::Explicit(partition, admin::number(cursor)?)
         };
@@ -75,7 +75,7 @@ impl Parser<'_> {
     /// The arguments of `assign` or `seek`.
     pub(super) fn assign_or_seek(&self, cursor: &mut Cursor<'_>, word: &str) -> Read<StatementKind> {
         expect(cursor, "(")?;
-        let partition = self.names.partition(cursor)?;
+        let partition = self.names.parse_partition(cursor)?;
         expect(cursor, ",")?;
         let what = if word == "seek" && cursor.take_word("timestamp") {
             StatementKind::Consumer(ConsumerCall::SeekToTimestamp { partition, timestamp: admin::number(cursor)? })
@@ -93,11 +93,11 @@ impl Parser<'_> {
     pub(super) fn handle(&mut self, cursor: &mut Cursor<'_>, place: usize) -> Read<StatementKind> {
         let (all, name) = handle_arguments(cursor);
         if !all && !self.is_for_each_record() {
-            let message = "`handle` needs a current record: put it below `for each record:`, or write `handle all`";
-            return Err(cursor.error_at(place, message));
+            let message = message!("program-handle-needs-record");
+            return Err(cursor.parse_error_at(place, message));
         }
         if name.is_empty() {
-            return Err(cursor.error("expected a name, e.g. `handle as reread`"));
+            return Err(cursor.parse_error(message!("program-expected-handle-name")));
         }
         Ok(StatementKind::Handle { all, kept: self.declare_result(cursor, place, name, QueryKind::Records)? })
     }
@@ -105,9 +105,11 @@ impl Parser<'_> {
     pub(super) fn transaction_call(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<StatementKind> {
         let is_send_offsets = word == "send_offsets";
         if self.program.used_producer().is_none() && (is_send_offsets || self.kind != ClientKind::Producer) {
-            let producer = if is_send_offsets { "" } else { "a producer, or " };
-            let message = format!("`{word}` is for {producer}a consumer whose program starts with `use PRODUCER`");
-            return Err(cursor.error_at(place, message));
+            let message = match is_send_offsets {
+                true => message!("program-needs-use", word),
+                false => message!("program-needs-producer", word),
+            };
+            return Err(cursor.parse_error_at(place, message));
         }
         Ok(StatementKind::Transaction(match word {
             "init_transactions" => TransactionCall::Init,
@@ -133,6 +135,6 @@ fn start_at(cursor: &mut Cursor<'_>, beginning: &str, end: &str) -> Read<StartAt
         digits => digits
             .parse()
             .map(StartAt::Offset)
-            .map_err(|_| cursor.error_at(place, format!("expected {beginning}, {end} or an offset"))),
+            .map_err(|_| cursor.parse_error_at(place, message!("program-expected-position", beginning, end))),
     }
 }

@@ -1,14 +1,14 @@
 //! Parses control flow and the client's life cycle: `repeat`, `if`, `else`, `try`, `catch`, `use` and `restart`.
 
 use super::{Parser, admin, expect, span};
-use crate::experiment::ClientKind;
+use crate::message::message;
 use crate::node::Duration;
 use crate::ordered::BTreeMap;
-use crate::script::Names;
-use crate::script::expression::{self, Expr};
+use crate::script::expression::{Expr, Scope, parse_condition_in};
 use crate::script::program::StatementKind;
 use crate::script::program::blocks::NEVER;
-use crate::script::syntax::{Cursor, SyntaxError, is_word};
+use crate::script::syntax::{Cursor, ParseError, is_word};
+use crate::script::{ClientKind, Names};
 
 /// The most iterations of a counted `repeat`, multiplied by those of the repeats around it.
 const TIMES_MAX: u64 = 1_000_000;
@@ -17,7 +17,7 @@ const TIMES_MAX: u64 = 1_000_000;
 const INTERVAL_MIN: Duration = Duration::from_ms(1);
 
 impl Parser<'_> {
-    pub(super) fn repeat(&self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
+    pub(super) fn repeat(&self, cursor: &mut Cursor<'_>) -> Result<StatementKind, ParseError> {
         if cursor.take_word("forever") {
             let every = interval(cursor)?.max(INTERVAL_MIN);
             expect(cursor, ":")?;
@@ -30,7 +30,7 @@ impl Parser<'_> {
         }
         let place = cursor.place();
         let Some(times) = cursor.run(is_word).parse().ok().filter(|times| (1..=TIMES_MAX).contains(times)) else {
-            return Err(cursor.error_at(place, format!("expected a count from 1 to {TIMES_MAX}, or `until`")));
+            return Err(cursor.parse_error_at(place, message!("program-expected-count", max = TIMES_MAX)));
         };
         let outer = self.open.iter().filter_map(|head| match self.program.steps.get(*head as usize)?.what {
             StatementKind::Repeat { times, .. } => Some(times),
@@ -38,8 +38,8 @@ impl Parser<'_> {
         });
         let total = outer.fold(times, u64::saturating_mul);
         if total > TIMES_MAX {
-            let message = format!("these nested repeats make {total} iterations, but the limit is {TIMES_MAX}");
-            return Err(cursor.error_at(place, message));
+            let message = message!("program-too-many-iterations", total, max = TIMES_MAX);
+            return Err(cursor.parse_error_at(place, message));
         }
         let every = interval(cursor)?;
         expect(cursor, ":")?;
@@ -47,27 +47,26 @@ impl Parser<'_> {
     }
 
     /// A condition followed by the `:` that opens a block.
-    pub(super) fn block_condition(&self, cursor: &mut Cursor<'_>) -> Result<Expr, SyntaxError> {
+    pub(super) fn block_condition(&self, cursor: &mut Cursor<'_>) -> Result<Expr, ParseError> {
         let has_colon = cursor.strip_suffix(':');
         let condition = self.condition(cursor, false)?;
-        if has_colon { Ok(condition) } else { Err(cursor.error("expected `:`")) }
+        if has_colon { Ok(condition) } else { Err(cursor.parse_error(message!("syntax-expected-token", token = ":"))) }
     }
 
     /// A condition that extends to the end of the line.
-    pub(super) fn condition(&self, cursor: &mut Cursor<'_>, queries_cluster: bool) -> Result<Expr, SyntaxError> {
+    pub(super) fn condition(&self, cursor: &mut Cursor<'_>, queries_cluster: bool) -> Result<Expr, ParseError> {
         let own = self.program.kept.iter().map(|(name, asks)| (name.as_str(), *asks));
         let kept = own.chain(self.names.kept.iter().copied()).collect();
         let names = Names { asks: queries_cluster, kept, ..self.names.clone() };
-        expression::program_condition_in(
-            cursor,
-            &names,
-            self.is_for_each_record(),
-            self.kind == ClientKind::ShareConsumer,
-        )
+        let scope = match self.is_for_each_record() {
+            true => Scope::Record { has_delivery_count: self.kind == ClientKind::ShareConsumer },
+            false => Scope::Program,
+        };
+        parse_condition_in(cursor, &names, scope)
     }
 
     /// Checks that `catch:` follows every `try:` block and nothing else, and that `else` follows a conditional block.
-    pub(super) fn check_block_order(&self) -> Result<(), SyntaxError> {
+    pub(super) fn check_block_order(&self) -> Result<(), ParseError> {
         let steps = &self.program.steps;
         let what = |index: usize| steps.get(index).map(|step| &step.what);
         let block_before = |index: usize| match what(index.checked_sub(1)?)? {
@@ -80,27 +79,27 @@ impl Parser<'_> {
         for (index, step) in steps.iter().enumerate() {
             let message = match step.what {
                 StatementKind::Try { end } if !matches!(what(end as usize + 1), Some(StatementKind::Catch { .. })) => {
-                    "this `try:` block needs a `catch:` after it, with the same indentation"
+                    message!("program-try-without-catch")
                 }
                 StatementKind::Catch { .. } if !matches!(block_before(index), Some(StatementKind::Try { .. })) => {
-                    "`catch:` must follow a `try:` block with the same indentation"
+                    message!("program-catch-without-try")
                 }
                 StatementKind::Else { .. } if !block_before(index).is_some_and(is_conditional) => {
-                    "`else` must follow an `if` or `else if` block with the same indentation"
+                    message!("program-else-without-if")
                 }
                 _ => continue,
             };
-            return Err(SyntaxError { line: step.line + 1, column: 1, message: message.to_string() });
+            return Err(ParseError { line: step.line + 1, column: 1, message });
         }
         Ok(())
     }
 
-    pub(super) fn use_producer(&self, cursor: &mut Cursor<'_>, place: usize) -> Result<StatementKind, SyntaxError> {
+    pub(super) fn use_producer(&self, cursor: &mut Cursor<'_>, place: usize) -> Result<StatementKind, ParseError> {
         self.require_consumer(cursor, place, "use")?;
         if !self.program.steps.is_empty() {
-            return Err(cursor.error_at(place, "`use` must be the first statement"));
+            return Err(cursor.parse_error_at(place, message!("program-use-not-first")));
         }
-        Ok(StatementKind::Use { client: self.names.client(cursor)?.to_string() })
+        Ok(StatementKind::Use { client: self.names.parse_client(cursor)?.to_string() })
     }
 
     /// Whether any block around the current line matches.
@@ -109,33 +108,33 @@ impl Parser<'_> {
     }
 }
 
-fn interval(cursor: &mut Cursor<'_>) -> Result<Duration, SyntaxError> {
+fn interval(cursor: &mut Cursor<'_>) -> Result<Duration, ParseError> {
     if cursor.take_word("every") { span(cursor) } else { Ok(Duration::ZERO) }
 }
 
 /// What follows `restart`: `(group.id=b) after 2 s`, both optional.
-pub(super) fn restart(cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
+pub(super) fn restart(cursor: &mut Cursor<'_>) -> Result<StatementKind, ParseError> {
     let place = cursor.place();
     let config = if cursor.clone().take("(") { client_config(cursor)? } else { BTreeMap::new() };
     if config.contains_key("bootstrap.servers") {
-        return Err(cursor.error_at(place, "`bootstrap.servers` is set by the run mode"));
+        return Err(cursor.parse_error_at(place, message!("program-sets-bootstrap")));
     }
     let after = if cursor.take_word("after") { span(cursor)? } else { Duration::ZERO };
     Ok(StatementKind::Restart { config, after })
 }
 
 /// `(acks=1, client.id="a b")`.
-pub(super) fn client_config(cursor: &mut Cursor<'_>) -> Result<BTreeMap<String, Option<String>>, SyntaxError> {
+pub(super) fn client_config(cursor: &mut Cursor<'_>) -> Result<BTreeMap<String, Option<String>>, ParseError> {
     expect(cursor, "(")?;
     let mut config = BTreeMap::new();
     while !cursor.take(")") {
         if !config.is_empty() && !cursor.take(",") {
-            return Err(cursor.error("expected `,` or `)`"));
+            return Err(cursor.parse_error(message!("syntax-expected-either", first = ",", second = ")")));
         }
         let place = cursor.place();
         let (key, value) = admin::change(cursor)?;
         if config.insert(key, value).is_some() {
-            return Err(cursor.error_at(place, "this key is given twice"));
+            return Err(cursor.parse_error_at(place, message!("program-duplicate-key")));
         }
     }
     Ok(config)

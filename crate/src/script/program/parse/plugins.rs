@@ -1,9 +1,10 @@
 //! `partitioner:` and `interceptor Name:` with the lines below them.
 
 use super::{Parser, expect, separated};
-use crate::experiment::ClientKind;
+use crate::message::message;
+use crate::script::ClientKind;
 use crate::script::program::plugins::{Calls, Does, Hook, Interceptor, Key, PartitionerRules, To, When};
-use crate::script::syntax::{Cursor, SyntaxError, did_you_mean, is_bare, is_word};
+use crate::script::syntax::{Cursor, ParseError, is_bare, is_word};
 
 const PRODUCERS: [(&str, When, &[&str]); 5] = [
     ("configure", When::Configure, &[]),
@@ -25,7 +26,7 @@ pub(super) enum Plugin {
 
 impl Parser<'_> {
     /// Whether the line begins such a block, or belongs to one.
-    pub(super) fn plugin(&mut self, cursor: &mut Cursor<'_>, line: u32, depth: usize) -> Result<bool, SyntaxError> {
+    pub(super) fn plugin(&mut self, cursor: &mut Cursor<'_>, line: u32, depth: usize) -> Result<bool, ParseError> {
         if depth > 0 {
             match self.plugin {
                 Some(Plugin::Partitioner) => self.rule(cursor)?,
@@ -37,7 +38,7 @@ impl Parser<'_> {
         let place = cursor.place();
         let is_new = if cursor.take_word("partitioner") {
             if self.program.partitioner.is_some() || self.kind != ClientKind::Producer {
-                return Err(cursor.error_at(place, "only a producer can have a `partitioner:`, and only one"));
+                return Err(cursor.parse_error_at(place, message!("program-misplaced-partitioner")));
             }
             self.program.partitioner = Some(PartitionerRules { rules: Vec::new(), line });
             Plugin::Partitioner
@@ -45,7 +46,7 @@ impl Parser<'_> {
             let name_at = cursor.place();
             let name = cursor.run(is_word).to_string();
             if name.is_empty() || self.program.interceptors.iter().any(|other| other.name == name) {
-                return Err(cursor.error_at(name_at, "an interceptor needs a unique name, e.g. `Prefix`"));
+                return Err(cursor.parse_error_at(name_at, message!("program-interceptor-name")));
             }
             let (hooks, calls) = (Vec::new(), Calls::default());
             self.program.interceptors.push(Interceptor { name, line, hooks, calls });
@@ -55,19 +56,19 @@ impl Parser<'_> {
             return Ok(false);
         };
         if !self.program.steps.is_empty() {
-            return Err(cursor.error_at(place, "this block must come before the first statement"));
+            return Err(cursor.parse_error_at(place, message!("program-plugin-not-first")));
         }
         self.plugin = Some(is_new);
-        self.reject_if_share(cursor, place, Some("a share consumer has no interceptors: remove this block"))?;
+        self.reject_if_share(cursor, place, Some(message!("program-share-interceptor")))?;
         expect(cursor, ":").map(|()| true)
     }
 
     /// `key vip: 0`, `others: hash 1, 2`.
-    fn rule(&mut self, cursor: &mut Cursor<'_>) -> Result<(), SyntaxError> {
+    fn rule(&mut self, cursor: &mut Cursor<'_>) -> Result<(), ParseError> {
         let place = cursor.place();
         let rules = self.program.partitioner.as_ref().map_or(&[][..], |partitioner| &partitioner.rules);
         if rules.iter().any(|(key, _)| *key == Key::Any) {
-            return Err(cursor.error_at(place, "no rule can follow `others`"));
+            return Err(cursor.parse_error_at(place, message!("program-rule-after-others")));
         }
         let key = match cursor.run(is_word) {
             "others" => Key::Any,
@@ -76,7 +77,10 @@ impl Parser<'_> {
                 start if cursor.take("*") => Key::BeginsWith(start.to_string()),
                 key => Key::Is(key.to_string()),
             },
-            _ => return Err(cursor.error_at(place, "expected `key …:` or `others:`")),
+            _ => {
+                return Err(cursor
+                    .parse_error_at(place, message!("syntax-expected-either", first = "key …:", second = "others:")));
+            }
         };
         expect(cursor, ":")?;
         let to = match cursor.take_word("hash") {
@@ -90,7 +94,7 @@ impl Parser<'_> {
     }
 
     /// `on send: prefix "x-"`.
-    fn hook(&mut self, cursor: &mut Cursor<'_>, line: u32) -> Result<(), SyntaxError> {
+    fn hook(&mut self, cursor: &mut Cursor<'_>, line: u32) -> Result<(), ParseError> {
         let place = cursor.place();
         let known: &[(&str, When, &[&str])] = match self.kind {
             ClientKind::Consumer | ClientKind::ShareConsumer => &CONSUMERS,
@@ -100,9 +104,8 @@ impl Parser<'_> {
         cursor.take_word("on");
         let word = cursor.run(is_word);
         let Some((_, when, words)) = known.iter().find(|(name, ..)| *name == word) else {
-            let near = did_you_mean(word, all());
-            let all = all().collect::<Vec<_>>().join(", ");
-            return Err(cursor.error_at(place, format!("expected `on` and one of {all}{near}")));
+            let expected = message!("program-expected-callback", words = all().collect::<Vec<_>>().join(", "));
+            return Err(cursor.parse_error_at(place, expected.suggesting(word, all())));
         };
         expect(cursor, ":")?;
         let place = cursor.place();
@@ -118,8 +121,8 @@ impl Parser<'_> {
                 Does::Header(name, cursor.constant_or_word()?)
             }
             _ => {
-                let message = "expected `print \"…\"`, `throw \"…\"`, or on send `prefix \"…\"` or `header name=value`";
-                return Err(cursor.error_at(place, message));
+                let message = message!("program-expected-hook");
+                return Err(cursor.parse_error_at(place, message));
             }
         };
         if let Some(interceptor) = self.program.interceptors.last_mut() {
@@ -129,18 +132,18 @@ impl Parser<'_> {
     }
 
     /// A partitioner needs a last rule for every key.
-    pub(super) fn check_partitioner(&self) -> Result<(), SyntaxError> {
+    pub(super) fn check_partitioner(&self) -> Result<(), ParseError> {
         let Some(partitioner) = &self.program.partitioner else { return Ok(()) };
         if partitioner.rules.last().is_some_and(|(key, _)| *key == Key::Any) {
             return Ok(());
         }
-        let message = "a partitioner must end with a rule for all other keys, e.g. `others: hash 0, 1`".to_string();
-        Err(SyntaxError { line: partitioner.line + 1, column: 1, message })
+        let message = message!("program-partitioner-needs-others");
+        Err(ParseError { line: partitioner.line + 1, column: 1, message })
     }
 }
 
-fn partition(cursor: &mut Cursor<'_>) -> Result<i32, SyntaxError> {
+fn partition(cursor: &mut Cursor<'_>) -> Result<i32, ParseError> {
     let place = cursor.place();
     let number = cursor.run(|c| c == '-' || c.is_ascii_digit()).parse();
-    number.map_err(|_| cursor.error_at(place, "expected a partition number"))
+    number.map_err(|_| cursor.parse_error_at(place, message!("program-expected-partition")))
 }

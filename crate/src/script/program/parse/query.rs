@@ -1,12 +1,12 @@
 //! Parses statements that store a result under a name, such as `g = group(billing)`.
 
-use super::{Parser, Read, expect};
-use crate::experiment::ClientKind;
+use super::{Parser, Read, expect, expected_one_of};
+use crate::message::message;
 use crate::script::program::statement::QUERIES;
 use crate::script::program::{Query, StatementKind};
 use crate::script::suffix::INTERNAL_TOPICS;
-use crate::script::syntax::{Cursor, did_you_mean, is_name, is_word};
-use crate::script::{QueryKind, Question};
+use crate::script::syntax::{Cursor, is_name, is_word};
+use crate::script::{ClientKind, QueryKind, Question};
 
 /// The result type of the keyword after `name =`.
 pub(super) fn result_type(keyword: &str) -> Option<QueryKind> {
@@ -25,9 +25,8 @@ impl Parser<'_> {
         let Some(asks) = result_type(word) else {
             let all: Vec<&str> =
                 QueryKind::ALL.iter().chain(&QUERIES).map(|(name, _)| *name).chain(["produce_raw"]).collect();
-            let near = did_you_mean(word, all.iter().copied());
-            let message = format!("`{word}` has no result to store{near}: expected one of {}", all.join(", "));
-            return Err(cursor.error_at(word_at, message));
+            let message = message!("program-no-result", word).suggesting(word, all.iter().copied());
+            return Err(cursor.parse_error_at(word_at, message.with_detail(&expected_one_of(&all))));
         };
         let kind = match asks {
             QueryKind::Position | QueryKind::EndOffsets | QueryKind::GroupMetadata => ClientKind::Consumer,
@@ -40,15 +39,15 @@ impl Parser<'_> {
             QueryKind::Group => Query::Group(id(cursor)?),
             QueryKind::Transaction => Query::Transaction(id(cursor)?),
             QueryKind::TransactionLog => Query::TransactionLog(id(cursor)?),
-            QueryKind::Markers => Query::Markers(self.names.partition(cursor)?),
-            QueryKind::Position => Query::Position(self.names.partition(cursor)?),
+            QueryKind::Markers => Query::Markers(self.names.parse_partition(cursor)?),
+            QueryKind::Position => Query::Position(self.names.parse_partition(cursor)?),
             QueryKind::EndOffsets if INTERNAL_TOPICS.contains(&cursor.clone().run(is_name)) => {
                 Query::EndOffsets(id(cursor)?)
             }
-            QueryKind::EndOffsets => Query::EndOffsets(self.names.topic(cursor)?.to_string()),
+            QueryKind::EndOffsets => Query::EndOffsets(self.names.parse_topic(cursor)?.to_string()),
             QueryKind::GroupMetadata => Query::GroupMetadata,
             _ => {
-                let of = asks.is_about_a_partition().then(|| self.names.partition(cursor)).transpose()?;
+                let of = asks.is_about_a_partition().then(|| self.names.parse_partition(cursor)).transpose()?;
                 expect(cursor, ")")?;
                 return Ok(StatementKind::Ask { question: Question { asks, of }, kept });
             }
@@ -75,7 +74,7 @@ impl Parser<'_> {
         let overwritten =
             asks == QueryKind::Records && self.names.kept.iter().any(|other| other.0 == name && other.1 != asks);
         if overwritten || results.iter().any(|other| other.0 == name && other.1 != asks) {
-            return Err(cursor.error_at(place, format!("`{name}` already stores another kind of result")));
+            return Err(cursor.parse_error_at(place, message!("program-result-conflict", name)));
         }
         let index = results.iter().position(|(known, _)| known == name).unwrap_or_else(|| {
             results.push((name.to_string(), asks));
@@ -87,10 +86,7 @@ impl Parser<'_> {
 
 fn check_result_name(cursor: &Cursor<'_>, place: usize, name: &str) -> Read<()> {
     if name.starts_with(|c: char| c.is_ascii_digit()) || name == "batch" || !name.is_ascii() {
-        return Err(cursor.error_at(
-            place,
-            format!("`{name}` cannot name a result: use ASCII letters, digits and `_`, and not `batch`"),
-        ));
+        return Err(cursor.parse_error_at(place, message!("program-invalid-result-name", name)));
     }
     Ok(())
 }
@@ -98,5 +94,5 @@ fn check_result_name(cursor: &Cursor<'_>, place: usize, name: &str) -> Read<()> 
 /// A group id or transactional id, with or without quotes.
 pub(super) fn id(cursor: &mut Cursor<'_>) -> Read<String> {
     let id = cursor.constant_or_word()?;
-    if id.is_empty() { Err(cursor.error("expected a group id or transactional id")) } else { Ok(id) }
+    if id.is_empty() { Err(cursor.parse_error(message!("program-expected-id"))) } else { Ok(id) }
 }

@@ -1,10 +1,10 @@
 //! `produce_raw(topic-0, {pid: 7, sequence: {i}})`.
 
-use super::template::OUTSIDE_LOOP;
-use super::{Parser, expect, index_of};
+use super::{Parser, expect, expected_one_of, index_of};
+use crate::message::message;
 use crate::node::{RawDomain, RawField, TopicPartition};
 use crate::script::program::{Number, RawSend, StatementKind};
-use crate::script::syntax::{Cursor, SyntaxError, did_you_mean, is_name, is_word};
+use crate::script::syntax::{Cursor, ParseError, is_name, is_word};
 
 /// The one field whose value is a name.
 const TOPIC: &str = "topic";
@@ -14,9 +14,9 @@ impl Parser<'_> {
         &mut self,
         cursor: &mut Cursor<'_>,
         kept: Option<&str>,
-    ) -> Result<StatementKind, SyntaxError> {
+    ) -> Result<StatementKind, ParseError> {
         expect(cursor, "(")?;
-        let TopicPartition { topic, partition } = self.names.partition(cursor)?;
+        let TopicPartition { topic, partition } = self.names.parse_partition(cursor)?;
         let (mut fields, mut instead) = (Vec::new(), None);
         if cursor.take(",") {
             expect(cursor, "{")?;
@@ -32,8 +32,9 @@ impl Parser<'_> {
                     continue;
                 }
                 let Some((_, field, domain)) = RawField::ALL.iter().find(|(spelt, ..)| *spelt == name) else {
-                    let near = did_you_mean(name, RawField::ALL.iter().map(|(spelt, ..)| *spelt).chain([TOPIC]));
-                    return Err(cursor.error_at(place, format!("a raw request has no field `{name}`{near}")));
+                    let message = message!("program-unknown-raw-field", name)
+                        .suggesting(name, RawField::ALL.iter().map(|(spelt, ..)| *spelt).chain([TOPIC]));
+                    return Err(cursor.parse_error_at(place, message));
                 };
                 expect(cursor, ":")?;
                 fields.push((*field, self.field_value(cursor, *domain)?));
@@ -44,20 +45,20 @@ impl Parser<'_> {
         Ok(StatementKind::ProduceRaw(RawSend { topic, partition, instead, fields, answer }))
     }
 
-    fn field_value(&self, cursor: &mut Cursor<'_>, domain: RawDomain) -> Result<Number, SyntaxError> {
+    fn field_value(&self, cursor: &mut Cursor<'_>, domain: RawDomain) -> Result<Number, ParseError> {
         let place = cursor.place();
         let (min, max) = match domain {
             RawDomain::Words(words) => {
                 let word = cursor.run(is_word);
                 let found = words.iter().position(|spelt| *spelt == word);
                 let found = found.and_then(|at| i64::try_from(at).ok()).map(Number::Is);
-                return found.ok_or_else(|| cursor.error_at(place, format!("expected one of {}", words.join(", "))));
+                return found.ok_or_else(|| cursor.parse_error_at(place, expected_one_of(words)));
             }
             RawDomain::Number(min, max) => (min, max),
         };
         if cursor.take("{i}") {
             if !self.is_inside(StatementKind::is_loop) {
-                return Err(cursor.error_at(place, OUTSIDE_LOOP));
+                return Err(cursor.parse_error_at(place, message!("program-needs-loop")));
             }
             return Ok(Number::Turn);
         }
@@ -65,6 +66,6 @@ impl Parser<'_> {
         let number = digits.parse().ok().filter(|number| (min..=max).contains(number));
         number
             .map(Number::Is)
-            .ok_or_else(|| cursor.error_at(place, format!("expected a whole number from {min} to {max}, or `{{i}}`")))
+            .ok_or_else(|| cursor.parse_error_at(place, message!("program-expected-raw-number", min, max)))
     }
 }

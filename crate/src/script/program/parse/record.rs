@@ -1,8 +1,9 @@
 //! `send(topic, key, value, …)`: the record and its options.
 
 use super::{Parser, expect};
+use crate::message::message;
 use crate::script::program::{Datum, SendRecord, StatementKind};
-use crate::script::syntax::{Cursor, SyntaxError, did_you_mean, is_bare, is_word};
+use crate::script::syntax::{Cursor, ParseError, is_bare, is_word};
 
 /// The options after the key and the value.
 const EXTRAS: [&str; 3] = ["partition", "timestamp", "header"];
@@ -11,9 +12,9 @@ const EXTRAS: [&str; 3] = ["partition", "timestamp", "header"];
 const SIZE_MAX: u32 = 8 << 20;
 
 impl Parser<'_> {
-    pub(super) fn send(&mut self, cursor: &mut Cursor<'_>, awaited: bool) -> Result<StatementKind, SyntaxError> {
+    pub(super) fn send(&mut self, cursor: &mut Cursor<'_>, awaited: bool) -> Result<StatementKind, ParseError> {
         expect(cursor, "(")?;
-        let topic = self.names.topic(cursor)?.to_string();
+        let topic = self.names.parse_topic(cursor)?.to_string();
         expect(cursor, ",")?;
         let (key, value) = (None, self.datum(cursor)?);
         let (partition, timestamp, headers) = (None, None, Vec::new());
@@ -36,8 +37,8 @@ impl Parser<'_> {
                     if cursor.take("+") {
                         let place = cursor.place();
                         if !cursor.take("{i}") || !self.is_inside(StatementKind::is_loop) {
-                            let wanted = "expected `{i}`, inside a loop";
-                            return Err(cursor.error_at(place, wanted));
+                            let wanted = message!("program-expected-iteration");
+                            return Err(cursor.parse_error_at(place, wanted));
                         }
                         record.timestamp_counts = true;
                     }
@@ -46,14 +47,13 @@ impl Parser<'_> {
                     *cursor = ahead;
                     let name = cursor.run(is_bare).to_string();
                     if name.is_empty() || !cursor.take("=") {
-                        return Err(cursor.error("expected a header's name and value, e.g. `trace=a-1`"));
+                        return Err(cursor.parse_error(message!("program-expected-header")));
                     }
                     record.headers.push((name, self.datum(cursor)?));
                 }
                 _ if has_key || record.partition.is_some() || record.timestamp.is_some() => {
-                    let near = did_you_mean(word, EXTRAS);
-                    let wanted = "expected `partition 3`, `timestamp 1700000000000` or `header name=value`";
-                    return Err(cursor.error_at(place, format!("{wanted}{near}")));
+                    let wanted = message!("program-expected-send-option");
+                    return Err(cursor.parse_error_at(place, wanted.suggesting(word, EXTRAS)));
                 }
                 _ => {
                     record.key = record.value.take();
@@ -63,18 +63,16 @@ impl Parser<'_> {
             }
         }
         if cursor.clone().take("=") {
-            return Err(cursor.error(
-                "`send` has no named arguments: write `send(TOPIC, KEY, VALUE)`, and quote a value that contains `=`",
-            ));
+            return Err(cursor.parse_error(message!("program-named-argument")));
         }
         if !cursor.take(")") {
-            return Err(cursor.error("expected `,` or `)`; a value with spaces or punctuation needs quotes"));
+            return Err(cursor.parse_error(message!("program-unquoted-value")));
         }
         Ok(StatementKind::Send(record))
     }
 
     /// A key, value or header; `null` is none.
-    fn datum(&self, cursor: &mut Cursor<'_>) -> Result<Option<Datum>, SyntaxError> {
+    fn datum(&self, cursor: &mut Cursor<'_>) -> Result<Option<Datum>, ParseError> {
         if cursor.clone().run(|c| is_bare(c) || c == '{') == "null" && cursor.take_word("null") {
             return Ok(None);
         }
@@ -84,7 +82,7 @@ impl Parser<'_> {
             let place = cursor.place();
             size = cursor.run(is_word).parse().ok().filter(|size| (1..=SIZE_MAX).contains(size));
             if size.is_none() || !cursor.take_word("bytes") {
-                return Err(cursor.error_at(place, format!("expected a size from 1 to {SIZE_MAX}, e.g. `1000 bytes`")));
+                return Err(cursor.parse_error_at(place, message!("program-expected-size", max = SIZE_MAX)));
             }
         }
         Ok(Some(Datum { text, size }))
@@ -95,11 +93,11 @@ fn is_number(cursor: &Cursor<'_>) -> bool {
     cursor.rest().trim_start().starts_with(|c: char| c == '-' || c.is_ascii_digit())
 }
 
-fn number<N: std::str::FromStr>(cursor: &mut Cursor<'_>, is_second: bool, word_at: usize) -> Result<N, SyntaxError> {
+fn number<N: std::str::FromStr>(cursor: &mut Cursor<'_>, is_second: bool, word_at: usize) -> Result<N, ParseError> {
     if is_second {
-        return Err(cursor.error_at(word_at, "this option is given twice"));
+        return Err(cursor.parse_error_at(word_at, message!("program-duplicate-option")));
     }
     let place = cursor.place();
     let number = cursor.run(|c| c == '-' || c.is_ascii_digit()).parse();
-    number.map_err(|_| cursor.error_at(place, "expected a whole number"))
+    number.map_err(|_| cursor.parse_error_at(place, message!("syntax-expected-integer")))
 }

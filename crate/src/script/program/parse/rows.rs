@@ -1,8 +1,9 @@
 //! `for each record:` and the toy database's `db.insert(orders, {key}, {value})`.
 
 use super::{Parser, expect, index_of};
+use crate::message::message;
 use crate::script::program::{DatabaseCall, Insert, Row, StatementKind, Template};
-use crate::script::syntax::{Cursor, SyntaxError, did_you_mean, is_identifier, is_word};
+use crate::script::syntax::{Cursor, ParseError, is_identifier, is_word};
 
 const INSERTS: [(&str, Insert); 3] =
     [("insert", Insert::Always), ("insert_once", Insert::Once), ("upsert", Insert::Upsert)];
@@ -10,9 +11,9 @@ const INSERTS: [(&str, Insert); 3] =
 const OTHER_METHODS: [&str; 6] = ["delete", "select", "save_offset", "begin", "commit", "rollback"];
 
 impl Parser<'_> {
-    pub(super) fn for_each_record(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
+    pub(super) fn for_each_record(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, ParseError> {
         if !(cursor.take_word("each") && cursor.take_word("record")) {
-            return Err(cursor.error("expected `for each record:`"));
+            return Err(cursor.parse_error(message!("syntax-expected-token", token = "for each record:")));
         }
         expect(cursor, ":")?;
         Ok(StatementKind::ForEachRecord { end: 0 })
@@ -22,14 +23,14 @@ impl Parser<'_> {
         self.is_inside(|head| matches!(head, StatementKind::ForEachRecord { .. }))
     }
 
-    pub(super) fn require_record(&self, cursor: &Cursor<'_>, place: usize, word: &str) -> Result<(), SyntaxError> {
+    pub(super) fn require_record(&self, cursor: &Cursor<'_>, place: usize, word: &str) -> Result<(), ParseError> {
         if self.is_for_each_record() {
             return Ok(());
         }
-        Err(cursor.error_at(place, format!("`{word}` can only be used below `for each record:`")))
+        Err(cursor.parse_error_at(place, message!("program-needs-record", word)))
     }
 
-    pub(super) fn database(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
+    pub(super) fn database(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, ParseError> {
         expect(cursor, ".")?;
         let place = cursor.place();
         let what = match cursor.run(is_word) {
@@ -44,11 +45,12 @@ impl Parser<'_> {
                 self.require_record(cursor, place, "db.save_offset")?;
                 StatementKind::Database(DatabaseCall::SaveOffset { table: self.table(cursor)? })
             }
-            "seek" => return Err(cursor.error_at(place, "`db.seek` can only be used after `on assigned:`")),
+            "seek" => return Err(cursor.parse_error_at(place, message!("program-misplaced-db-seek"))),
             word => {
                 let Some(&(_, how)) = INSERTS.iter().find(|(name, _)| *name == word) else {
-                    let near = did_you_mean(word, INSERTS.iter().map(|(name, _)| *name).chain(OTHER_METHODS));
-                    return Err(cursor.error_at(place, format!("unknown method `db.{word}`{near}")));
+                    let message = message!("program-unknown-db-method", word)
+                        .suggesting(word, INSERTS.iter().map(|(name, _)| *name).chain(OTHER_METHODS));
+                    return Err(cursor.parse_error_at(place, message));
                 };
                 StatementKind::Row(Row {
                     how,
@@ -63,16 +65,16 @@ impl Parser<'_> {
     }
 
     /// `(` and a table's name.
-    pub(super) fn table(&mut self, cursor: &mut Cursor<'_>) -> Result<u32, SyntaxError> {
+    pub(super) fn table(&mut self, cursor: &mut Cursor<'_>) -> Result<u32, ParseError> {
         expect(cursor, "(")?;
         match cursor.run(is_identifier) {
-            "" => Err(cursor.error("expected a table's name, e.g. `orders`")),
+            "" => Err(cursor.parse_error(message!("program-expected-table"))),
             table => Ok(index_of(&mut self.program.tables, table)),
         }
     }
 
     /// `,` and a key or value.
-    fn column(&self, cursor: &mut Cursor<'_>) -> Result<Template, SyntaxError> {
+    fn column(&self, cursor: &mut Cursor<'_>) -> Result<Template, ParseError> {
         expect(cursor, ",")?;
         self.template(cursor)
     }

@@ -1,18 +1,20 @@
 //! Parses keys, values and printed strings, and checks their placeholders.
 
 use super::{Parser, Read};
-use crate::experiment::ClientKind;
+use crate::message::{Message, message};
+use crate::script::ClientKind;
 use crate::script::expression::placeholder::{EXCEPTION, braced, header_name, is_known, placeholder, record_field};
-use crate::script::expression::{DELIVERY_COUNT, FUNCTIONS, NO_DELIVERY_COUNT};
+use crate::script::expression::{DELIVERY_COUNT, FUNCTIONS, no_delivery_count};
 use crate::script::program::{BRACE, RECORD, StatementKind, Template, modulus};
-use crate::script::syntax::{Cursor, Quoted, SyntaxError, excerpt, is_bare, is_identifier};
+use crate::script::syntax::{Cursor, ParseError, Quoted, is_bare, is_identifier};
+use crate::spelling::excerpt;
 
 /// Among the placeholders of a line, it stands for every header.
 const HEADER: &str = "header(NAME)";
 
 impl Parser<'_> {
     /// A word, a string or a JSON value.
-    pub(super) fn template(&self, cursor: &mut Cursor<'_>) -> Result<Template, SyntaxError> {
+    pub(super) fn template(&self, cursor: &mut Cursor<'_>) -> Result<Template, ParseError> {
         let place = cursor.place();
         let quoted = match cursor.json()? {
             Some(text) => Some(Quoted { text, has_escapes: false }),
@@ -24,11 +26,11 @@ impl Parser<'_> {
         let text = leading_word(cursor.rest());
         cursor.take(text);
         if text.is_empty() {
-            return Err(cursor.error("expected a value, e.g. `v{i}`, `\"two words\"` or `null`"));
+            return Err(cursor.parse_error(message!("program-expected-value")));
         }
         let template = self.checked(cursor, place, Quoted { text, has_escapes: false }, &self.words())?;
         if template.0.contains("{{}") || text.matches('{').count() != text.matches('}').count() {
-            return Err(cursor.error_at(place, "a value with literal braces needs quotes"));
+            return Err(cursor.parse_error_at(place, message!("program-unquoted-braces")));
         }
         Ok(template)
     }
@@ -44,14 +46,14 @@ impl Parser<'_> {
     }
 
     /// A string in quotes.
-    pub(super) fn text(&self, cursor: &mut Cursor<'_>) -> Result<Template, SyntaxError> {
+    pub(super) fn text(&self, cursor: &mut Cursor<'_>) -> Result<Template, ParseError> {
         self.text_with(cursor, &self.words())
     }
 
     /// A string in quotes that may use these placeholders.
-    pub(super) fn text_with(&self, cursor: &mut Cursor<'_>, words: &[&str]) -> Result<Template, SyntaxError> {
+    pub(super) fn text_with(&self, cursor: &mut Cursor<'_>, words: &[&str]) -> Result<Template, ParseError> {
         let place = cursor.place();
-        let quoted = cursor.raw_string()?.ok_or_else(|| cursor.error("expected a string in quotes"))?;
+        let quoted = cursor.raw_string()?.ok_or_else(|| cursor.parse_error(message!("syntax-expected-string")))?;
         self.checked(cursor, place, quoted, words)
     }
 
@@ -63,10 +65,10 @@ impl Parser<'_> {
             let found = placeholder(rest).filter(|(word, _)| header_name(word).is_none() || words.contains(&HEADER));
             rest = match (found, c) {
                 (Some((word, after)), _) => {
-                    let unclosed = || format!("the placeholder `{{{}` has no `}}`", excerpt(word));
-                    let after = after.ok_or_else(|| cursor.error_at(place, unclosed()))?;
+                    let unclosed = || message!("program-unclosed-placeholder", word = excerpt(word));
+                    let after = after.ok_or_else(|| cursor.parse_error_at(place, unclosed()))?;
                     let word =
-                        self.known_placeholder(word, words).map_err(|message| cursor.error_at(place, message))?;
+                        self.known_placeholder(word, words).map_err(|message| cursor.parse_error_at(place, message))?;
                     template += &format!("{{{word}}}");
                     after
                 }
@@ -102,7 +104,7 @@ impl Parser<'_> {
     }
 
     /// A placeholder in its stored spelling, if it has a value on this line.
-    fn known_placeholder(&self, word: &str, words: &[&str]) -> Result<String, String> {
+    fn known_placeholder(&self, word: &str, words: &[&str]) -> Result<String, Message> {
         if let Some(name) = header_name(word) {
             return Ok(format!("header({name})"));
         }
@@ -111,26 +113,27 @@ impl Parser<'_> {
             None => word.to_string(),
         };
         if spelling == "i" || modulus(&spelling).is_some() {
-            return if self.is_inside(StatementKind::is_loop) { Ok(spelling) } else { Err(OUTSIDE_LOOP.to_string()) };
+            return if self.is_inside(StatementKind::is_loop) {
+                Ok(spelling)
+            } else {
+                Err(message!("program-needs-loop"))
+            };
         }
         if words.contains(&word) {
             return Ok(spelling);
         }
         if word == DELIVERY_COUNT && self.kind != ClientKind::ShareConsumer {
-            return Err(NO_DELIVERY_COUNT.to_string());
+            return Err(no_delivery_count());
         }
         if record_field(word).is_some() && words.is_empty() {
-            return Err(format!("`{{{word}}}` can only be used below `for each record:`"));
+            return Err(message!("program-needs-record", word = format!("{{{word}}}")));
         }
-        let others: String = words.iter().map(|word| format!(", `{{{word}}}`")).collect();
+        let known = ["i"].iter().chain(words).map(|word| Message::verbatim(format!("`{{{word}}}`")));
+        let known = Message::list(known.collect());
         let word = excerpt(word);
-        Err(format!(
-            "unknown placeholder `{{{word}}}`: use `{{i}}`{others}, or `\\{{` in backquotes for a literal brace"
-        ))
+        Err(message!("program-unknown-placeholder", word, known))
     }
 }
-
-pub(super) const OUTSIDE_LOOP: &str = "`{i}` can only be used inside a loop";
 
 /// The unquoted value that `text` starts with. Its placeholders may contain spaces and operators.
 fn leading_word(text: &str) -> &str {

@@ -5,14 +5,14 @@ use crate::node::{AdminCommand, ConfigResource, NewTopic, TopicPartition};
 use crate::script::QueryKind;
 use crate::script::program::Template;
 
-fn read(text: &str) -> Result<Program, SyntaxError> {
+fn read(text: &str) -> Result<Program, ParseError> {
     let names = Names {
         clients: vec!["AcksLab", "reader"],
         topics: vec![("a2.acks0", 1)],
         labels: vec!["alone"],
         ..Names::default()
     };
-    parse("AcksLab", ClientKind::Producer, text, &names)
+    Program::parse("AcksLab", ClientKind::Producer, text, &names)
 }
 
 #[test]
@@ -158,9 +158,9 @@ fn errors_have_a_position_and_a_fix() {
     }
 }
 
-fn read_admin(text: &str) -> Result<Program, SyntaxError> {
+fn read_admin(text: &str) -> Result<Program, ParseError> {
     let topics = vec![("t", 2)];
-    parse("A", ClientKind::Admin, text, &Names { topics, nodes: vec![1, 2], ..Names::default() })
+    Program::parse("A", ClientKind::Admin, text, &Names { topics, nodes: vec![1, 2], ..Names::default() })
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use super::consumer::HANDLED;
 use super::{Parser, Read, expect, span};
+use crate::message::message;
 use crate::script::QueryKind;
 use crate::script::program::{StatementKind, WorkersCall};
 use crate::script::syntax::{Cursor, is_word};
@@ -30,10 +31,8 @@ impl Parser<'_> {
                 Ok(WorkersCall::Submit { duration, kept })
             }
             "wait" if is_started => Ok(WorkersCall::Wait),
-            "start" | "submit" | "wait" => {
-                Err(cursor.error_at(place, "`workers.start(THREADS)` must be the first statement, or follow `use`"))
-            }
-            _ => Err(cursor.error_at(method_at, "expected `start`, `submit` or `wait`")),
+            "start" | "submit" | "wait" => Err(cursor.parse_error_at(place, message!("program-workers-not-started"))),
+            _ => Err(cursor.parse_error_at(method_at, message!("program-expected-workers-method"))),
         }
     }
 }
@@ -42,11 +41,11 @@ fn start(cursor: &mut Cursor<'_>) -> Read<WorkersCall> {
     expect(cursor, "(")?;
     let place = cursor.place();
     let Some(threads) = cursor.run(is_word).parse().ok().filter(|threads| (1..=THREADS_MAX).contains(threads)) else {
-        return Err(cursor.error_at(place, format!("expected a number of threads from 1 to {THREADS_MAX}")));
+        return Err(cursor.parse_error_at(place, message!("program-expected-threads", max = THREADS_MAX)));
     };
     let by_key = cursor.take(",");
     if by_key && !(cursor.take_word("by") && cursor.take_word("key")) {
-        return Err(cursor.error("expected `by key`"));
+        return Err(cursor.parse_error(message!("syntax-expected-token", token = "by key")));
     }
     expect(cursor, ")")?;
     Ok(WorkersCall::Start { threads, by_key })

@@ -1,0 +1,73 @@
+//! The topics and clients that an experiment declares, and that its scripts refer to.
+
+use serde::{Deserialize, Serialize};
+
+use crate::ordered::BTreeMap;
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Topic {
+    pub name: String,
+    pub partitions: i32,
+    pub replication_factor: i16,
+    /// Each partition's replicas, the preferred leader first. Empty: the cluster chooses.
+    pub assignment: Vec<Vec<i32>>,
+    pub config: BTreeMap<String, String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Client {
+    /// Also its `client.id`, unless the config says otherwise.
+    pub name: String,
+    pub kind: ClientKind,
+    /// Kafka's own keys; the run mode sets `bootstrap.servers`.
+    pub config: BTreeMap<String, String>,
+}
+
+impl Client {
+    /// This client with some settings replaced, or removed where the value is `None`.
+    pub(crate) fn with_overrides(&self, overrides: &BTreeMap<String, Option<String>>) -> Client {
+        let mut client = self.clone();
+        for (key, value) in overrides {
+            match value {
+                Some(value) => client.config.insert(key.clone(), value.clone()),
+                None => client.config.remove(key),
+            };
+        }
+        client
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ClientKind {
+    Producer,
+    Consumer,
+    Admin,
+    /// Sends Produce requests as its program writes them.
+    Raw,
+    /// A member of a share group (KIP-932).
+    ShareConsumer,
+}
+
+impl ClientKind {
+    /// The value of `kind` in a file.
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            ClientKind::Producer => "producer",
+            ClientKind::Consumer => "consumer",
+            ClientKind::Admin => "admin",
+            ClientKind::Raw => "raw",
+            ClientKind::ShareConsumer => "share-consumer",
+        }
+    }
+
+    pub(crate) fn is_consumer(self) -> bool {
+        matches!(self, ClientKind::Consumer | ClientKind::ShareConsumer)
+    }
+}
+
+/// An end of a link.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Party {
+    Node(i32),
+    Client(String),
+}

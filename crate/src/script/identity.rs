@@ -1,0 +1,169 @@
+//! Finds the send behind each record that was read, using only what a Kafka client can see.
+//!
+//! The runner looks a record up by topic and value. If several sends share those, the partition, offset and timestamp
+//! of their acknowledgements decide. Where these do not suffice, the result is [`Ambiguous`] and not a guess.
+
+use super::{Drained, Measures, Sent};
+use crate::ordered::BTreeMap;
+use crate::record::Batch;
+
+/// Sends with the same topic and value cannot be told apart.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Ambiguous {
+    pub first_send: usize,
+}
+
+/// Two ids for each drained record, in the order of reading.
+pub(super) struct DrainedIds {
+    /// The send that wrote it.
+    pub sends: Vec<i64>,
+    /// The first drained send with the same topic, key and value.
+    pub originals: Vec<i64>,
+}
+
+/// Topic and value.
+type Content<'a> = (&'a str, &'a str);
+
+/// A drained record that could come from several sends.
+struct Found {
+    partition: i32,
+    offset: i64,
+    timestamp: i64,
+    key: Option<Vec<u8>>,
+}
+
+/// What identifies a record when it is read back: its value without padding, or its key if the value is null.
+pub(crate) fn identifying_value(prefix: &str, key: Option<&[u8]>, value: Option<&[u8]>) -> String {
+    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+    match value {
+        Some(value) => prefix.to_string() + &text(value.get(..value.len() - padding_len(value)).unwrap_or(value)),
+        None => format!("null of {}", key.map_or_else(String::new, text)),
+    }
+}
+
+/// The number of trailing dots.
+fn padding_len(value: &[u8]) -> usize {
+    value.iter().rev().take_while(|byte| **byte == b'.').count()
+}
+
+fn content(sent: &Sent) -> Content<'_> {
+    (&sent.topic, &sent.value)
+}
+
+/// The ids of the sends for each content that was sent more than once.
+fn repeated(sends: &[Sent]) -> BTreeMap<Content<'_>, Vec<usize>> {
+    let mut groups: BTreeMap<Content<'_>, Vec<usize>> = BTreeMap::new();
+    for (id, sent) in sends.iter().enumerate() {
+        groups.entry(content(sent)).or_default().push(id);
+    }
+    groups.retain(|_, ids| ids.len() > 1);
+    groups
+}
+
+fn send(sends: &[Sent], id: i64) -> Option<&Sent> {
+    sends.get(usize::try_from(id).ok()?)
+}
+
+/// The sends whose records `poll` returned. Their offsets are not recorded, so only their values identify them.
+pub(super) fn polled(measures: &Measures) -> Result<Vec<i64>, Ambiguous> {
+    let groups = repeated(&measures.sends);
+    let mut sends = measures.polled.iter().filter_map(|id| send(&measures.sends, *id));
+    match sends.find_map(|sent| groups.get(&content(sent))?.first()) {
+        Some(first_send) => Err(Ambiguous { first_send: *first_send }),
+        None => Ok(measures.polled.clone()),
+    }
+}
+
+pub(super) fn drained(sends: &[Sent], drained: &Drained) -> Result<DrainedIds, Ambiguous> {
+    let mut ids = DrainedIds { sends: drained.ids.clone(), originals: drained.ids.clone() };
+    let groups = repeated(sends);
+    // Without batches, the caller has built the measures and has chosen the ids.
+    if groups.is_empty() || drained.batches.is_empty() {
+        return Ok(ids);
+    }
+    let mut indexes: BTreeMap<Content<'_>, Vec<usize>> = BTreeMap::new();
+    for (index, id) in drained.ids.iter().enumerate() {
+        if let Some(content) = send(sends, *id).map(content).filter(|content| groups.contains_key(content)) {
+            indexes.entry(content).or_default().push(index);
+        }
+    }
+    let mut copies = copies(drained, &groups);
+    for (content, group) in &groups {
+        let (Some(indexes), Some(&first_send)) = (indexes.get(content), group.first()) else { continue };
+        let copies = copies.remove(&first_send).filter(|copies| copies.len() == indexes.len());
+        let copies = copies.ok_or(Ambiguous { first_send })?;
+        let writers = writers(sends, group, &copies).ok_or(Ambiguous { first_send })?;
+        let mut originals = BTreeMap::new();
+        for (copy, writer) in copies.iter().zip(&writers) {
+            let original = originals.entry(&copy.key).or_insert(*writer);
+            *original = (*original).min(*writer);
+        }
+        for ((index, copy), writer) in indexes.iter().zip(&copies).zip(writers) {
+            ids.sends[*index] = writer as i64;
+            ids.originals[*index] = originals[&copy.key] as i64;
+        }
+    }
+    Ok(ids)
+}
+
+/// The drained records of each group, by its first send.
+fn copies(drained: &Drained, groups: &BTreeMap<Content<'_>, Vec<usize>>) -> BTreeMap<usize, Vec<Found>> {
+    let mut copies: BTreeMap<usize, Vec<Found>> = BTreeMap::new();
+    for fetched in &drained.batches {
+        let Ok(batch) = Batch::new(&fetched.bytes) else { continue };
+        let Ok(bytes) = batch.decompressed_records(i32::MAX as usize) else { continue };
+        for record in batch.records_in(&bytes).flatten().filter(|_| !batch.is_control_batch()) {
+            let value = identifying_value("", record.key, record.value);
+            let group = groups.get(&(fetched.partition.topic.as_str(), value.as_str()));
+            let Some(first_send) = group.and_then(|group| group.first()) else { continue };
+            copies.entry(*first_send).or_default().push(Found {
+                partition: fetched.partition.partition,
+                offset: record.offset,
+                timestamp: record.timestamp,
+                key: record.key.map(<[u8]>::to_vec),
+            });
+        }
+    }
+    copies
+}
+
+/// The send of `group` that wrote each copy.
+fn writers(sends: &[Sent], group: &[usize], copies: &[Found]) -> Option<Vec<usize>> {
+    let mut at_offset = BTreeMap::new();
+    // By partition and timestamp. With acks=0, an acknowledgement has those but no offset.
+    let mut at_time: BTreeMap<(i32, i64), Vec<usize>> = BTreeMap::new();
+    let mut unacknowledged = Vec::new();
+    for &id in group {
+        let sent = sends.get(id)?;
+        match sent.acked() {
+            Some(acked) => {
+                // After a truncation, a later record can have the same offset, but not the same timestamp.
+                at_offset.insert((acked.partition, acked.offset, acked.timestamp), id);
+                at_time.entry((acked.partition, acked.timestamp)).or_default().push(id);
+            }
+            None if sent.threw => {}
+            None => unacknowledged.push(id),
+        }
+    }
+    let mut writers = vec![0; copies.len()];
+    // The copies at offsets that no acknowledgement named.
+    let mut others: BTreeMap<(i32, i64), Vec<usize>> = BTreeMap::new();
+    for (index, copy) in copies.iter().enumerate() {
+        match at_offset.get(&(copy.partition, copy.offset, copy.timestamp)) {
+            Some(id) => writers[index] = *id,
+            None => others.entry((copy.partition, copy.timestamp)).or_default().push(index),
+        }
+    }
+    for (time, indexes) in others {
+        let candidates = match (at_time.get(&time), unacknowledged.as_slice()) {
+            // A partition keeps the order of sends, and a retry writes all of them again.
+            (Some(ids), []) if indexes.len().is_multiple_of(ids.len()) => ids,
+            (None, [_]) => &unacknowledged,
+            _ => return None,
+        };
+        for (index, id) in indexes.into_iter().zip(candidates.iter().cycle()) {
+            writers[index] = *id;
+        }
+    }
+    Some(writers)
+}
