@@ -1,10 +1,9 @@
 //! The database that all programs share. Committed rows are in [`crate::script::Measures::tables`].
 
-use super::Programs;
 use super::limits::ITEM_BYTES;
-use super::running::State;
-use crate::node::{ConsumerRecord, Exception, TopicPartition};
-use crate::script::program::{DatabaseCall, Insert, Row};
+use super::recorder::Recorder;
+use crate::message::{Message, message};
+use crate::script::program::Insert;
 
 /// One change to a table.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -17,84 +16,66 @@ pub struct DatabaseWrite {
     pub on_conflict: Insert,
 }
 
-impl Programs {
-    /// The writes of a program's open database transaction.
-    pub fn uncommitted_writes(&self, client: usize) -> &[DatabaseWrite] {
-        self.clients.get(client).and_then(|running| running.uncommitted_writes.as_deref()).unwrap_or_default()
+/// A process's connection. Dropping it rolls its transaction back.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Connection {
+    transaction: Option<Vec<DatabaseWrite>>,
+}
+
+impl Connection {
+    pub fn uncommitted_writes(&self) -> &[DatabaseWrite] {
+        self.transaction.as_deref().unwrap_or_default()
+    }
+}
+
+/// The database, through one connection.
+pub(super) struct Database<'a> {
+    connection: &'a mut Connection,
+    recorder: &'a mut Recorder,
+}
+
+impl<'a> Database<'a> {
+    pub fn new(connection: &'a mut Connection, recorder: &'a mut Recorder) -> Database<'a> {
+        Database { connection, recorder }
     }
 
-    pub(super) fn insert_row(&mut self, client: usize, row: &Row) -> State {
-        self.write(client, row.table, self.fill(client, &row.key), Some(self.fill(client, &row.value)), row.how);
-        State::Ready
-    }
-
-    pub(super) fn database_call(&mut self, client: usize, call: &DatabaseCall) -> State {
-        let Some(running) = self.clients.get_mut(client) else { return State::Ended };
-        let error = |message: &str| Exception::new("SQLException", message.to_string());
-        match call {
-            DatabaseCall::Begin if running.uncommitted_writes.is_some() => {
-                return self.throw(client, error("A transaction is already open. Use db.commit or db.rollback first."));
-            }
-            DatabaseCall::Begin => running.uncommitted_writes = Some(Vec::new()),
-            DatabaseCall::Commit => match running.uncommitted_writes.take() {
-                Some(writes) => writes.into_iter().for_each(|write| self.apply(write)),
-                None => return self.throw(client, error("No transaction is open. Use db.begin first.")),
-            },
-            DatabaseCall::Rollback => running.uncommitted_writes = None,
-            DatabaseCall::Delete { table, key } => {
-                self.write(client, *table, self.fill(client, key), None, Insert::Upsert)
-            }
-            DatabaseCall::Select { table } => self.set_records(client, self.select(client, *table)),
-            DatabaseCall::SaveOffset { table } => {
-                if let Some(record) = self.current_record(client) {
-                    let next = record.offset.saturating_add(1).to_string();
-                    self.write(client, *table, self.offset_key(&record.partition), Some(next), Insert::Upsert);
-                }
-            }
+    pub fn begin(&mut self) -> Result<(), Message> {
+        if self.connection.transaction.is_some() {
+            return Err(message!("runner-transaction-open"));
         }
-        State::Ready
+        self.connection.transaction = Some(Vec::new());
+        Ok(())
     }
 
-    /// The offset that `db.save_offset` stored for a partition.
-    pub(super) fn saved_offset(&self, client: usize, table: u32, partition: &TopicPartition) -> Option<i64> {
-        let key = self.offset_key(partition);
-        self.measures.tables.get(self.table_name(client, table))?.iter().find(|row| row.0 == key)?.1.parse().ok()
+    pub fn commit(&mut self) -> Result<(), Message> {
+        let writes = self.connection.transaction.take();
+        for write in writes.ok_or_else(|| message!("runner-no-transaction"))? {
+            self.apply(write);
+        }
+        Ok(())
     }
 
-    fn offset_key(&self, partition: &TopicPartition) -> String {
-        format!("{}-{}", self.suffix.strip(&partition.topic), partition.partition)
+    pub fn rollback(&mut self) {
+        self.connection.transaction = None;
     }
 
-    fn table_name(&self, client: usize, table: u32) -> &str {
-        self.program_of(client).map_or("", |program| program.table(table))
+    /// The committed keys and values.
+    pub fn rows(&self, table: &str) -> &[(String, String)] {
+        self.recorder.measures().tables.get(table).map_or(&[], Vec::as_slice)
     }
 
-    /// A table's rows as records, with the row number as the offset.
-    fn select(&self, client: usize, table: u32) -> Vec<ConsumerRecord> {
-        let table = self.table_name(client, table);
-        let record = |(offset, (key, value)): (i64, &(String, String))| ConsumerRecord {
-            partition: TopicPartition { topic: table.to_string(), partition: 0 },
-            offset,
-            timestamp: -1,
-            leader_epoch: -1,
-            key: Some(key.clone().into()),
-            value: Some(value.clone().into()),
-            headers: Vec::new(),
-        };
-        (0..).zip(self.measures.tables.get(table).into_iter().flatten()).map(record).collect()
-    }
-
-    fn write(&mut self, client: usize, table: u32, key: String, value: Option<String>, on_conflict: Insert) {
-        self.usage.add_bytes(ITEM_BYTES + key.len() + value.as_ref().map_or(0, String::len));
-        let write = DatabaseWrite { table: self.table_name(client, table).to_string(), key, value, on_conflict };
-        match self.clients.get_mut(client).and_then(|running| running.uncommitted_writes.as_mut()) {
+    /// Without a value, it deletes the key.
+    pub fn write(&mut self, table: &str, key: String, value: Option<String>, on_conflict: Insert) {
+        self.recorder.add_bytes(ITEM_BYTES + key.len() + value.as_ref().map_or(0, String::len));
+        let write = DatabaseWrite { table: table.to_string(), key, value, on_conflict };
+        match &mut self.connection.transaction {
             Some(writes) => writes.push(write),
             None => self.apply(write),
         }
     }
 
     fn apply(&mut self, DatabaseWrite { table, key, value, on_conflict }: DatabaseWrite) {
-        let rows = self.measures.tables.entry(table).or_default();
+        let rows = self.recorder.table_mut(table);
         let Some(value) = value else { return rows.retain(|row| row.0 != key) };
         let existing = if on_conflict == Insert::Always { None } else { rows.iter_mut().find(|row| row.0 == key) };
         match existing {

@@ -7,45 +7,45 @@
 //! The caller invokes [`Programs::warm_up`] once the cluster is ready, passes in replies until [`Programs::is_warm`],
 //! and then calls [`Programs::begin`], which is t = 0.
 
-use std::sync::Arc;
-
-use crate::experiment::{ADMIN, Client, ClientKind, Experiment, When};
-use crate::node::{AdminCommand, CallId, Command, ConsumerRecord, Duration, Exception, Instant, NewTopic, Reply};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::script::expression::Expr;
-use crate::script::program::{Program, StatementKind};
-use crate::script::suffix::{ID_KEYS, Suffix};
-use crate::script::{Failure, Measures, QueryKind};
-
-mod callbacks;
-mod calls;
-mod cluster_query;
-mod config;
-mod consumer;
-mod control;
+mod context;
+mod controls;
 mod database;
 mod direct;
-mod drain;
 mod faults;
-pub(crate) mod identity;
-mod lifecycle;
 mod limits;
-mod listener;
-mod query;
-mod records;
-mod running;
+mod process;
+mod processed;
+mod program;
+mod recorder;
+mod script;
+mod stream;
 mod tally;
 #[cfg(test)]
 mod tests;
-pub(crate) mod unfinished;
+mod warm_up;
 mod workers;
 
-use crate::experiment::FaultTransition;
-pub use database::DatabaseWrite;
-pub(crate) use faults::{FaultStep, FaultStepKind, ProcessIds};
-pub use records::ProcessedRecord;
-use running::{Running, State};
-pub(crate) use unfinished::Unfinished;
+use std::sync::Arc;
+
+use self::context::{Context, exception_message, without_suffix};
+pub use self::database::DatabaseWrite;
+use self::direct::Actions;
+use self::faults::FaultSchedule;
+pub(crate) use self::faults::{FaultStep, FaultStepKind, ProcessIds};
+use self::limits::{ITEM_BYTES, Limits, Usage};
+use self::process::{Process, Processes};
+pub use self::processed::ProcessedRecord;
+use self::program::{Outline, Position, Program};
+use self::recorder::Recorder;
+use self::warm_up::WarmUp;
+use crate::experiment::{Client, Experiment, FaultTransition, Party};
+use crate::message::{Message, message};
+use crate::node::{CallId, Command, ConsumerRecord, Duration, Instant, Reply};
+use crate::ordered::BTreeSet;
+use crate::script::Measures;
+use crate::script::expression::Expr;
+use crate::script::suffix::{ID_KEYS, Suffix};
+use crate::sim::{self, ProcessId};
 
 /// A command for one of the experiment's clients.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -58,77 +58,52 @@ pub struct Order {
     pub line: Option<u32>,
 }
 
-/// Send ids by topic and value.
-type SendIds = BTreeMap<Arc<str>, BTreeMap<Arc<str>, usize>>;
+/// A program that is still running.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Unfinished {
+    pub client: String,
+    /// From 0.
+    pub line: u32,
+}
 
 /// The execution state of an experiment's programs.
 #[derive(Debug, Clone)]
 pub struct Programs {
     experiment: Arc<Experiment>,
     suffix: Suffix,
-    begun: Option<Instant>,
-    /// Pending calls of the warm-up; `None` before it starts.
-    warming: Option<BTreeSet<(usize, CallId)>>,
     /// Parallel to [`Experiment::clients`].
-    clients: Vec<Running>,
-    measures: Measures,
-    /// Parallel to [`Measures::printed`].
-    printed_at: Vec<Duration>,
-    /// The lists that have lost their oldest items.
-    shortened: Vec<Expr>,
-    send_ids: Arc<SendIds>,
-    tally: tally::Tally,
-    lines_run: u64,
-    /// The indexes of the faults whose start or end waits for a condition.
-    waiting_faults: Vec<(usize, FaultTransition)>,
-    /// By fault index, the node that its selector expression resolved to.
-    fault_targets: BTreeMap<usize, i32>,
-    /// By the number of the reader's control.
-    action_errors: Arc<BTreeMap<usize, String>>,
-    streams_started: usize,
-    usage: limits::Usage,
-    /// A program has entered a `repeat forever`, so the run may be meant to have no end.
-    may_be_endless: bool,
-    /// The run has exceeded a limit.
-    is_stopped: bool,
+    programs: Vec<Option<Box<dyn Program>>>,
+    processes: Processes,
+    recorder: Recorder,
+    warm_up: WarmUp,
+    faults: FaultSchedule,
+    limits: Limits,
+    actions: Actions,
 }
 
 impl Programs {
     pub fn new(experiment: Arc<Experiment>) -> Programs {
-        let running = |client: &Client| {
-            let program = experiment.programs.iter().position(|program| program.client == client.name);
-            let producer = experiment.program_of(&client.name).and_then(Program::used_producer);
-            Running::new(program, experiment.clients.iter().position(|other| Some(other.name.as_str()) == producer))
-        };
-        let results = experiment.programs.iter().flat_map(|program| &program.kept);
-        let handled = results.filter(|(_, asks)| *asks == QueryKind::Records);
-        let kept = handled.map(|(name, _)| (name.clone(), records::no_records(&experiment))).collect();
-        let counters = experiment.programs.iter().flat_map(|program| &program.counters);
-        let counters = counters.map(|counter| (counter.clone(), 0)).collect();
-        let answers = experiment.programs.iter().flat_map(|program| &program.answers);
-        let answers = answers.map(|answer| (answer.clone(), Vec::new())).collect();
-        let tables = experiment.programs.iter().flat_map(|program| &program.tables);
-        let tables = tables.map(|table| (table.clone(), Vec::new())).collect();
-        Programs {
-            clients: experiment.clients.iter().map(running).collect(),
-            measures: Measures { counters, answers, kept, tables, ..Measures::default() },
+        let mut programs = Programs {
+            experiment: Arc::clone(&experiment),
             suffix: Suffix::default(),
-            begun: None,
-            warming: None,
-            printed_at: Vec::new(),
-            shortened: Vec::new(),
-            send_ids: Arc::default(),
-            tally: tally::Tally::default(),
-            lines_run: 0,
-            waiting_faults: Vec::new(),
-            fault_targets: BTreeMap::new(),
-            action_errors: Arc::default(),
-            streams_started: 0,
-            usage: limits::Usage::default(),
-            may_be_endless: false,
-            is_stopped: false,
-            experiment,
-        }
+            programs: Vec::new(),
+            processes: Processes::default(),
+            recorder: Recorder::new(&experiment),
+            warm_up: WarmUp::default(),
+            faults: FaultSchedule::default(),
+            limits: Limits::default(),
+            actions: Actions::default(),
+        };
+        experiment.clients.iter().for_each(|client| programs.load(client));
+        programs
+    }
+
+    fn load(&mut self, client: &Client) {
+        let program = script::load(&self.experiment, &client.name);
+        let producer = program.as_ref().and_then(|program| program.outline(&self.experiment).producer);
+        let producer = self.experiment.clients.iter().position(|other| Some(other.name.as_str()) == producer);
+        self.processes.add(client, producer);
+        self.programs.push(program);
     }
 
     /// Adds `suffix` to every topic, group id and transactional id on the cluster. Measures keep the plain names.
@@ -141,235 +116,323 @@ impl Programs {
         &self.experiment
     }
 
-    pub fn measures(&self) -> &Measures {
-        &self.measures
-    }
-
-    /// Every printed line, with its time since t = 0.
-    pub(crate) fn output(&self) -> impl ExactSizeIterator<Item = (Duration, &str)> {
-        self.printed_at.iter().zip(&self.measures.printed).map(|(at, text)| (*at, &**text))
-    }
-
-    fn timestamp_output(&mut self, now: Instant) {
-        self.printed_at.resize(self.measures.printed.len(), self.since_begin(now));
-    }
-
-    /// t = 0 on the caller's clock.
-    pub fn begun(&self) -> Option<Instant> {
-        self.begun
-    }
-
-    /// The line that a client's program is at, from 0; `None` before its first and after its last.
-    pub fn line_of(&self, client: usize) -> Option<u32> {
-        self.clients.get(client).and_then(|running| running.line)
-    }
-
-    /// The iteration of the innermost loop that a client's program is in.
-    pub fn turn_of(&self, client: usize) -> Option<u64> {
-        self.clients.get(client).and_then(|running| running.iterations.last().copied())
-    }
-
-    /// The number of lines run so far. Stepping by program line stops when it increases.
-    pub fn lines_run(&self) -> u64 {
-        self.lines_run
-    }
-
-    /// Every program has ended or is in `repeat forever`, or one of them has failed.
-    pub fn ended(&self) -> bool {
-        let is_done = |running: &Running| matches!(running.state, State::Ended) || running.endless_loop.is_some();
-        (self.begun.is_some() && self.clients.iter().all(is_done)) || !self.measures.failures.is_empty()
-    }
-
-    pub(crate) fn has_endless_loop(&self) -> bool {
-        self.clients.iter().any(|running| running.endless_loop.is_some())
-    }
+    // --- running ---
 
     /// Creates the topics, then makes every producer fetch the metadata of those that it sends to.
     pub fn warm_up(&mut self, out: &mut Vec<Order>) {
-        self.warming = Some(BTreeSet::new());
-        let Some(admin) = self.experiment.clients.iter().position(|client| client.name == ADMIN) else {
-            return self.fetch_metadata(out);
-        };
-        let topics = self.experiment.topics.iter().map(|topic| NewTopic {
-            name: self.suffix.topic(&topic.name),
-            partitions: topic.partitions,
-            replication_factor: topic.replication_factor,
-            assignment: topic.assignment.clone(),
-            configs: topic.config.iter().map(|(key, value)| (key.clone(), value.clone())).collect(),
-        });
-        let topics = topics.collect();
-        self.order_warm_up(admin, Command::Admin(AdminCommand::CreateTopics { topics }), out);
+        let mut metadata = Vec::new();
+        for client in 0..self.programs.len() {
+            let topics = self.outline(client).topics.into_iter().map(|topic| self.suffix.topic(topic));
+            for topic in topics.collect::<BTreeSet<String>>() {
+                metadata.push((self.processes.producer_of(client), topic));
+            }
+        }
+        self.warm_up = WarmUp::start(&self.experiment, &self.suffix, metadata, &mut self.processes, out);
     }
 
     /// Whether the warm-up is complete, so that the first send does not wait for metadata.
     pub fn is_warm(&self) -> bool {
-        self.warming.as_ref().is_some_and(BTreeSet::is_empty)
-    }
-
-    fn fetch_metadata(&mut self, out: &mut Vec<Order>) {
-        for client in 0..self.clients.len() {
-            let Some(program) = self.program_of(client) else { continue };
-            let sent_to = program.steps.iter().filter_map(|step| match &step.what {
-                StatementKind::Send(send) => Some(self.suffix.topic(&send.topic)),
-                StatementKind::ProduceRaw(raw) => Some(self.suffix.topic(&raw.topic)),
-                _ => None,
-            });
-            for topic in sent_to.collect::<BTreeSet<String>>() {
-                self.order_warm_up(self.producer_of(client), Command::PartitionsFor { topic }, out);
-            }
-        }
-    }
-
-    fn order_warm_up(&mut self, client: usize, command: Command, out: &mut Vec<Order>) {
-        let call = self.order_to(client, command, out);
-        self.warming.get_or_insert_default().insert((client, call));
-    }
-
-    fn handle_warm_up_reply(&mut self, client: usize, call: CallId, reply: &Reply, out: &mut Vec<Order>) {
-        if !self.warming.get_or_insert_default().remove(&(client, call)) {
-            return;
-        }
-        match reply {
-            // Topic names are unique to this run, so an earlier attempt of this request created them.
-            Reply::Failed(exception) if exception.class == "TopicExistsException" => self.fetch_metadata(out),
-            Reply::Failed(exception) => {
-                let what = format!("the warm-up failed: {}: {}", exception.class, self.text_of(exception));
-                self.fail(client, what);
-            }
-            _ if self.experiment.clients.get(client).is_some_and(|client| client.kind == ClientKind::Admin) => {
-                self.fetch_metadata(out);
-            }
-            _ => {}
-        }
+        self.warm_up.is_complete()
     }
 
     /// t = 0: every program starts.
     pub fn begin(&mut self, now: Instant, out: &mut Vec<Order>) {
-        self.begun = Some(now);
-        let faults = self.experiment.faults.iter().enumerate();
-        let waiting = faults.filter(|(_, fault)| matches!(fault.begins, When::Once(_)));
-        self.waiting_faults = waiting.map(|(index, _)| (index, FaultTransition::Begins)).collect();
-        for running in &mut self.clients {
-            running.state = if running.program.is_some() { State::Ready } else { State::Ended };
+        self.recorder.begin(now);
+        self.faults.begin(&self.experiment);
+        for (process, program) in self.processes.iter_mut().zip(&self.programs) {
+            process.begin(program.is_some());
         }
-        self.run_all(now, out);
+        self.tick(now, out);
     }
 
     /// Handles a client's reply.
     pub fn reply(&mut self, now: Instant, client: usize, call: CallId, reply: &Reply, out: &mut Vec<Order>) {
         if let Reply::Printed(line) = reply {
-            self.print(self.plain(line.clone()));
-            return self.timestamp_output(now);
+            return self.recorder.print(now, without_suffix(line, &self.suffix, &self.experiment));
         }
-        if self.begun.is_none() {
-            return self.handle_warm_up_reply(client, call, reply, out);
+        if self.begun().is_none() {
+            if let Err(exception) = self.warm_up.reply(client, call, reply, &mut self.processes, out) {
+                let exception = exception_message(exception, &self.suffix, &self.experiment);
+                self.fail(client, message!("runner-warm-up-failed", exception));
+            }
+            return;
         }
         self.complete_direct_call(client, call, reply);
-        let client = self.owner_of(client);
-        if let Reply::Rebalance { event, partitions } = reply {
-            self.start_listener(client, *event, partitions, out);
-        } else {
-            self.complete_send(now, client, call, reply);
-            self.complete_async_commit(client, call, reply);
-            self.resume_listener(client, call, out);
-            self.advance(now, client, call, reply, out);
+        if let Some((program, mut cx)) = self.enter(now, self.owner_of(client), out) {
+            program.reply(call, reply, &mut cx);
         }
-        self.run_all(now, out);
+        self.tick(now, out);
     }
 
     /// Resumes the programs whose timers have expired.
     pub fn tick(&mut self, now: Instant, out: &mut Vec<Order>) {
-        self.run_all(now, out);
+        let baseline = self.limits.baseline(&self.recorder);
+        for process in self.processes.iter_mut() {
+            process.finish_due_tasks(now, &mut self.recorder);
+        }
+        // One program may unblock another.
+        loop {
+            let before = self.lines_run();
+            for client in 0..self.programs.len() {
+                self.run_until_blocked(now, client, baseline, out);
+            }
+            if self.lines_run() == before {
+                break;
+            }
+        }
+        self.run_controls(now, out);
+    }
+
+    fn run_until_blocked(&mut self, now: Instant, client: usize, baseline: Usage, out: &mut Vec<Order>) {
+        if self.timeout_of(client).is_some_and(|at| at <= now)
+            && let Some((program, mut cx)) = self.enter(now, client, out)
+        {
+            program.on_timeout(&mut cx);
+        }
+        while self.enter(now, client, out).is_some_and(|(program, cx)| cx.is_running() && program.is_ready(&cx))
+            && !self.close_if_due(client)
+            && let Some((program, mut cx)) = self.enter(now, client, out)
+        {
+            program.resume(&mut cx);
+            let is_endless = program.position().is_endless;
+            self.limits.add_statement(client, is_endless);
+            self.enforce_limits_since(baseline);
+        }
+    }
+
+    fn enter<'a>(
+        &'a mut self,
+        now: Instant,
+        client: usize,
+        out: &'a mut Vec<Order>,
+    ) -> Option<(&'a mut dyn Program, Context<'a>)> {
+        let Programs { experiment, suffix, programs, processes, recorder, .. } = self;
+        let program: &mut dyn Program = &mut **programs.get_mut(client)?.as_mut()?;
+        Some((program, Context::new(now, client, experiment, suffix, recorder, processes, out)))
     }
 
     /// When to call [`Programs::tick`] next.
     pub fn next_timeout(&self) -> Option<Instant> {
-        let untils = self.clients.iter().filter_map(|running| match &running.state {
-            State::Waiting { until } | State::Down { until } => Some(*until),
-            State::Querying(query) => Some(query.until),
-            _ => None,
-        });
-        let streams = (0..self.clients.len()).filter_map(|client| self.stream_timeout(client));
-        let tasks = self.clients.iter().filter_map(|running| running.workers.next_finish());
-        untils.chain(streams).chain(tasks).min()
+        (0..self.programs.len()).filter_map(|client| self.timeout_of(client)).chain(self.processes.next_timeout()).min()
+    }
+
+    fn timeout_of(&self, client: usize) -> Option<Instant> {
+        self.program(client).filter(|_| self.processes[client].is_running())?.next_timeout()
+    }
+
+    // --- the state of each program ---
+
+    fn program(&self, client: usize) -> Option<&dyn Program> {
+        Some(&**self.programs.get(client)?.as_ref()?)
+    }
+
+    fn position(&self, client: usize) -> Position {
+        self.program(client).map_or_else(Position::default, |program| program.position())
+    }
+
+    fn outline(&self, client: usize) -> Outline<'_> {
+        self.program(client).map_or_else(Outline::default, |program| program.outline(&self.experiment))
+    }
+
+    /// The line that a client's program is at, from 0; `None` before its first and after its last.
+    pub fn line_of(&self, client: usize) -> Option<u32> {
+        self.processes.get(client).and_then(Process::line)
+    }
+
+    /// The iteration of the innermost loop that a client's program is in.
+    pub fn turn_of(&self, client: usize) -> Option<u64> {
+        self.position(client).iteration
+    }
+
+    /// The number of lines run so far. Stepping by program line stops when it increases.
+    pub fn lines_run(&self) -> u64 {
+        self.limits.statements()
+    }
+
+    /// Every program has ended or is in `repeat forever`, or one of them has failed.
+    pub fn ended(&self) -> bool {
+        (self.begun().is_some() && (0..self.programs.len()).all(|client| self.is_done(client)))
+            || !self.measures().failures.is_empty()
+    }
+
+    fn is_done(&self, client: usize) -> bool {
+        self.processes[client].has_ended() || self.position(client).is_endless
+    }
+
+    pub(crate) fn has_endless_loop(&self) -> bool {
+        self.programs.iter().flatten().any(|program| program.position().is_endless)
+    }
+
+    pub(crate) fn unfinished(&self) -> Vec<Unfinished> {
+        let unfinished = |(index, client): (usize, &Client)| {
+            let line = self.line_of(index).filter(|_| !self.is_done(index))?;
+            Some(Unfinished { client: client.name.clone(), line })
+        };
+        self.experiment.clients.iter().enumerate().filter_map(unfinished).collect()
+    }
+
+    /// The client whose program drives `client`. It differs only for a producer named by `use`.
+    pub fn owner_of(&self, client: usize) -> usize {
+        self.processes.owner_of(client)
+    }
+
+    /// A client as it must be started now: with the overrides of its last `restart`, and the run's suffix on its ids.
+    pub fn client_to_start(&self, index: usize) -> Option<Client> {
+        let mut client = self.processes.get(index)?.configure(self.experiment.clients.get(index)?);
+        for key in ID_KEYS {
+            if let Some(id) = client.config.get_mut(key) {
+                *id = self.suffix.id(id);
+            }
+        }
+        Some(client)
+    }
+
+    /// The writes of a program's open database transaction.
+    pub fn uncommitted_writes(&self, client: usize) -> &[DatabaseWrite] {
+        self.processes.get(client).map_or(&[], |process| process.database.uncommitted_writes())
+    }
+
+    /// The records that a client's program has processed, in order, across restarts. After a `repeat forever` or a
+    /// reader's control, only the newest, which include all those of the last event.
+    pub fn processed(&self, client: usize) -> &[ProcessedRecord] {
+        self.processes.get(client).map_or(&[], |process| process.processed.recent())
+    }
+
+    /// How many records a client's program has processed, including those that [`Programs::processed`] has dropped.
+    pub fn processed_count(&self, client: usize) -> usize {
+        self.processes.get(client).map_or(0, |process| process.processed.count())
+    }
+
+    /// For each worker thread of a client, the record that it is processing, and then those in its own queue.
+    pub(crate) fn records_by_thread(&self, client: usize) -> Vec<Vec<&ConsumerRecord>> {
+        self.processes.get(client).map_or_else(Vec::new, |process| process.workers.records_by_thread())
+    }
+
+    // --- measures ---
+
+    pub fn measures(&self) -> &Measures {
+        self.recorder.measures()
+    }
+
+    /// t = 0 on the caller's clock.
+    pub fn begun(&self) -> Option<Instant> {
+        self.recorder.begun()
+    }
+
+    /// Every printed line, with its time since t = 0.
+    pub(crate) fn output(&self) -> impl ExactSizeIterator<Item = (Duration, &str)> {
+        self.recorder.output()
+    }
+
+    /// Parallel to [`Measures::failures`].
+    pub(crate) fn failure_messages(&self) -> &[Message] {
+        self.recorder.failure_messages()
+    }
+
+    pub(crate) fn fail(&mut self, client: usize, what: Message) {
+        let line = self.line_of(client);
+        self.recorder.fail(client_name(&self.experiment, client), line, what);
     }
 
     /// Records that a node's process has stopped.
     pub fn on_node_stopped(&mut self, now: Instant, node: i32) {
-        if let Some(begun) = self.begun {
-            self.measures.dead_at.entry(node).or_insert(now.since(begun));
-        }
+        self.recorder.node_stopped(now, node);
     }
 
     /// Records that a node is serving again. Ignored unless it had stopped.
     pub fn on_node_serving(&mut self, now: Instant, node: i32) {
-        if let Some(begun) = self.begun
-            && self.measures.dead_at.contains_key(&node)
-        {
-            self.measures.serving_at.entry(node).or_insert(now.since(begun));
+        self.recorder.node_serving(now, node);
+    }
+
+    /// Keeps the lists of a run without an end short, because every keyframe copies them. Counts stay exact.
+    pub(crate) fn forget_old_records(&mut self) {
+        self.processes.iter_mut().for_each(|process| process.processed.forget_old());
+        self.recorder.forget_old(&self.experiment);
+    }
+
+    /// Whether the expression needs items that [`Programs::forget_old_records`] has dropped.
+    pub(crate) fn lacks_items_for(&self, expr: &Expr) -> bool {
+        self.recorder.lacks_items_for(expr)
+    }
+
+    // --- faults ---
+
+    /// The steps of all faults that start at a fixed time. `now` is t = 0.
+    pub(crate) fn timed_fault_steps(&mut self, now: Instant, ids: ProcessIds<'_>) -> Vec<FaultStep> {
+        self.faults.timed_steps(now, &self.experiment, &self.recorder, ids)
+    }
+
+    /// The steps of the faults whose start or end condition has become true since the last call.
+    pub(crate) fn due_fault_steps(&mut self, now: Instant, ids: ProcessIds<'_>) -> Vec<FaultStep> {
+        self.faults.due_steps(now, &self.experiment, &self.recorder, ids)
+    }
+
+    /// The step that starts a fault at `at`, and the one that ends it if it has a fixed duration.
+    pub(crate) fn start_fault(&mut self, index: usize, at: Instant, ids: ProcessIds<'_>) -> Vec<FaultStep> {
+        self.faults.start(index, at, &self.experiment, &self.recorder, ids)
+    }
+
+    /// The index of the first fault that has not started and that starts with `fault`.
+    pub(crate) fn pending_fault(&self, fault: sim::Fault, ids: ProcessIds<'_>) -> Option<usize> {
+        self.faults.pending(fault, &self.experiment, &self.recorder, ids)
+    }
+
+    pub(crate) fn process_of(&self, party: &Party, ids: ProcessIds<'_>) -> Option<ProcessId> {
+        ids.of(party, &self.experiment)
+    }
+
+    /// The node that the fault with this index affects. A selector keeps the first node that it resolves to.
+    pub fn fault_target(&mut self, index: usize) -> Option<i32> {
+        self.faults.select_target(index, &self.experiment, &self.recorder)
+    }
+
+    /// The indexes of the faults whose start or end condition has become true since the last call.
+    pub fn faults_due(&mut self) -> Vec<(usize, FaultTransition)> {
+        self.faults.take_due(&self.experiment, &self.recorder)
+    }
+
+    /// Records that the fault with this index has started, or has matched its frame.
+    pub fn fault_began(&mut self, now: Instant, index: usize) {
+        if self.recorder.fault_began(now, index) {
+            self.faults.wait_for(index, FaultTransition::Ends, &self.experiment);
         }
     }
 
-    fn program_of(&self, client: usize) -> Option<&Program> {
-        self.experiment.programs.get(self.clients.get(client)?.program?)
+    // --- limits ---
+
+    /// Stops the run if all that the programs have done exceeds a limit. A run that is meant to have no end does not call it.
+    pub(crate) fn enforce_limits(&mut self) {
+        self.enforce_limits_since(Usage::default());
     }
 
-    /// An exception's message without the run's suffix.
-    fn text_of(&self, exception: &Exception) -> String {
-        self.plain(exception.message.clone())
-    }
-
-    /// Removes the run's suffix from the topics and ids in a text.
-    fn plain(&self, mut text: String) -> String {
-        if !self.suffix.0.is_empty() && text.contains(&self.suffix.0) {
-            for id in ID_KEYS.iter().flat_map(|key| self.experiment.client_values(key)) {
-                text = text.replace(&self.suffix.id(id), id);
-            }
-            for topic in &self.experiment.topics {
-                text = text.replace(&self.suffix.topic(&topic.name), &topic.name);
-            }
+    fn enforce_limits_since(&mut self, baseline: Usage) {
+        if let Some(because) = self.limits.exceeded(baseline, &self.recorder) {
+            self.stop(because);
         }
-        text
     }
 
-    fn since_begin(&self, now: Instant) -> Duration {
-        self.begun.map_or(Duration::ZERO, |begun| now.since(begun))
-    }
-
-    /// The id of the first send with this record's topic and value.
-    fn id_of(&self, record: &ConsumerRecord) -> Option<i64> {
-        let topic = self.suffix.strip(&record.partition.topic);
-        let value = running::identifying_value("", record.key.as_deref(), record.value.as_deref());
-        i64::try_from(*self.send_ids.get(topic)?.get(value.as_str())?).ok()
-    }
-
-    pub(crate) fn fail(&mut self, client: usize, what: String) {
-        let name = self.experiment.clients.get(client).map_or_else(String::new, |client| client.name.clone());
-        self.measures.failures.push(Failure { client: name, line: self.line_of(client), what });
-    }
-
-    /// Gives a command from the program of `client` to the client that implements it.
-    fn order(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
-        let is_for_producer = matches!(command, Command::Send(_) | Command::Flush | Command::Transaction(_));
-        self.order_to(if is_for_producer { self.producer_of(client) } else { client }, command, out)
-    }
-
-    fn order_to(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
-        let owner = self.owner_of(client);
-        let call = self.clients.get_mut(owner).map_or(CallId(0), Running::new_call);
-        if let Some(running) = self.clients.get_mut(client) {
-            running.direct.observe(call, &command);
+    /// Fails the run because it has exceeded a limit.
+    pub(crate) fn stop(&mut self, because: Message) {
+        if !self.is_stopped() {
+            let client = self.limits.stop();
+            self.fail(client, message!("runner-stopped", because));
         }
-        out.push(Order { client, call, command, line: self.line_of(owner) });
-        call
+        self.processes.iter_mut().for_each(Process::abort);
     }
 
-    /// A further command of the current statement, which does not count as a new line.
-    fn follow_up(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
-        let call = self.order(client, command, out);
-        if let Some(order) = out.last_mut() {
-            order.line = None;
-        }
-        call
+    /// Whether the run has exceeded a limit.
+    pub(crate) fn is_stopped(&self) -> bool {
+        self.limits.is_stopped()
     }
+
+    /// An estimate of what a clone allocates.
+    pub(crate) fn clone_bytes(&self) -> usize {
+        let programs: usize = self.programs.iter().flatten().map(|program| program.clone_bytes()).sum();
+        let processed: usize = self.processes.iter().map(|process| process.processed.recent().len()).sum();
+        programs + ITEM_BYTES * processed + self.recorder.clone_bytes()
+    }
+}
+
+fn client_name(experiment: &Experiment, client: usize) -> &str {
+    experiment.clients.get(client).map_or("", |client| &client.name)
 }

@@ -5,8 +5,14 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::*;
-use crate::experiment::{Client, Cluster, Fault, FaultKind, Focus, Links, NodeSelector, Opening, Text, Topic, Until};
-use crate::node::{PartitionState, RawField, RawResponse, RecordMetadata, ReplicaRead, TopicPartition};
+use crate::experiment::{
+    ClientKind, Cluster, Fault, FaultKind, Focus, Links, NodeSelector, Opening, Text, Topic, Until, When,
+};
+use crate::message::Language;
+use crate::node::{
+    AdminCommand, Exception, PartitionState, RawField, RawResponse, RecordMetadata, ReplicaRead, TopicPartition,
+};
+use crate::ordered::BTreeMap;
 use crate::script::expression::Value;
 use crate::script::program::parse;
 use crate::script::{Field, Names};
@@ -121,6 +127,7 @@ fn a_drain_that_times_out_names_its_topic_without_the_suffix() {
     let nothing = Reply::Polled { records: Vec::new(), batches: Vec::new() };
     programs.reply(Instant(20_000_000), 0, out.remove(0).call, &nothing, &mut out);
     assert_eq!(programs.measures().failures[0].what, "drain(t): no records for 20 s");
+    assert_eq!(programs.failure_messages()[0].text(Language::Chinese), "drain(t)：20 秒内没有读到消息");
 }
 
 #[test]
@@ -294,8 +301,8 @@ fn plugin_output_is_measured_and_prefixed_values_are_identified() {
     programs.reply(Instant(0), 0, CallId::NONE, &configured, &mut out);
     programs.begin(Instant(0), &mut out);
     assert_eq!(programs.measures().printed, ["configured".into()]);
-    assert_eq!(programs.id_of(&record(0, "k", "c-a-v")), Some(0));
-    assert_eq!(programs.id_of(&record(0, "k", "v")), None);
+    assert_eq!(programs.recorder.id_of(&record(0, "k", "c-a-v"), &programs.suffix), Some(0));
+    assert_eq!(programs.recorder.id_of(&record(0, "k", "v"), &programs.suffix), None);
 }
 
 /// Takes the only order, which must be an admin command.
@@ -408,4 +415,21 @@ fn a_fault_waits_for_a_label_to_begin_and_for_another_condition_to_end() {
     assert_eq!(programs.faults_due(), []);
     programs.tick(Instant(10 * MS), &mut out);
     assert_eq!(programs.faults_due(), [(0, FaultTransition::Ends)]);
+}
+
+#[test]
+fn a_send_in_an_endless_loop_has_its_topic_and_its_await_throws() {
+    let program = "repeat forever every 1 ms:\n  await send(t, v)\n    on ok: print \"{metadata}\"";
+    let (mut programs, mut out) = (Programs::new(experiment(program)), Vec::new());
+    programs.begin(Instant(0), &mut out);
+    for (now, callback) in [(Instant(0), acked(7)), (Instant(MS), failed("TimeoutException"))] {
+        programs.tick(now, &mut out);
+        let call = out.remove(0).call;
+        programs.reply(now, 0, call, &Reply::Returned, &mut out);
+        programs.reply(now, 0, call, &callback, &mut out);
+    }
+    let measures = programs.measures();
+    assert_eq!(measures.printed, ["t-0@7".into()]);
+    assert_eq!(measures.failures[0].what, "ExecutionException: TimeoutException: no");
+    assert!(measures.sends.is_empty());
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use tokio::sync::mpsc;
 
-use super::RunModeError;
+use super::RunError;
 use crate::experiment::{ClientConfig, Party};
 use crate::native;
 use crate::native::proxy::Proxies;
@@ -40,7 +40,7 @@ impl Clients {
         proxies: &Proxies,
         seed: u64,
         clock: Clock,
-    ) -> Result<Clients, RunModeError> {
+    ) -> Result<Clients, RunError> {
         let (sender, replies) = mpsc::unbounded_channel();
         let seeds = programs.experiment().clients.iter().map(|client| Rng::new(seed).fork(&client.name)).collect();
         let mut clients = Clients { handles: BTreeMap::new(), replies, sender, bootstrap_servers, seeds, clock };
@@ -50,12 +50,12 @@ impl Clients {
         Ok(clients)
     }
 
-    fn spawn(&mut self, index: usize, programs: &Programs, proxies: &Proxies) -> Result<(), RunModeError> {
+    fn spawn(&mut self, index: usize, programs: &Programs, proxies: &Proxies) -> Result<(), RunError> {
         let (Some(client), Some(seeds)) = (programs.client_to_start(index), self.seeds.get_mut(index)) else {
             return Ok(());
         };
         let config = ClientConfig::read(programs.experiment(), &client, &self.bootstrap_servers)
-            .map_err(|error| RunModeError::failed(&client.name, error))?;
+            .map_err(|error| RunError::failed(&client.name, error))?;
         let node = config.make(&client.name, seeds.next_u64());
         let (sender, clock) = (self.sender.clone(), self.clock);
         let routes = proxies.routes(&Party::Client(client.name.clone()));
@@ -63,11 +63,11 @@ impl Clients {
             // It fails only after the run has ended.
             let _ = sender.send(ClientReply { at: clock.now().mono, client: index, call, reply });
         });
-        self.handles.insert(index, handle.map_err(|error| RunModeError::failed("cannot start a client", error))?);
+        self.handles.insert(index, handle.map_err(|error| RunError::failed("cannot start a client", error))?);
         Ok(())
     }
 
-    pub fn submit(&mut self, order: Order, programs: &Programs, proxies: &Proxies) -> Result<(), RunModeError> {
+    pub fn submit(&mut self, order: Order, programs: &Programs, proxies: &Proxies) -> Result<(), RunError> {
         let Order { client, call, command, .. } = order;
         match command {
             Command::Crash => drop(self.handles.remove(&client)),

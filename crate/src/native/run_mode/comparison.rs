@@ -1,9 +1,10 @@
 //! Whether a foreign cluster is configured as an experiment wants it: every key that the experiment gives a node, by our
 //! own admin client. A key that differs would make the run tell of something else.
 
-use super::RunModeError;
+use super::RunError;
 use crate::broker::config::{BROKER_KEYS, shown};
 use crate::experiment::Experiment;
+use crate::message::message;
 use crate::native::client::with_admin;
 use crate::native::probe;
 use crate::native::shell::Routes;
@@ -12,7 +13,7 @@ use crate::node::{AdminCommand, Command, ConfigEntry, ConfigResource, Reply};
 const RESPONSE_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
 
 /// Asks each broker that the experiment configures.
-pub async fn compare_keys(experiment: &Experiment, bootstrap: &str) -> Result<(), RunModeError> {
+pub async fn compare_keys(experiment: &Experiment, bootstrap: &str) -> Result<(), RunError> {
     for node in experiment.brokers().filter(|node| !node.config.is_empty()) {
         let found = configs_of(node.id, bootstrap).await?;
         for (key, wanted) in &node.config {
@@ -23,42 +24,39 @@ pub async fn compare_keys(experiment: &Experiment, bootstrap: &str) -> Result<()
 }
 
 /// The levels of features with which the experiment wants its cluster to be formatted.
-pub async fn compare_features(experiment: &Experiment, bootstrap: &str) -> Result<(), RunModeError> {
+pub async fn compare_features(experiment: &Experiment, bootstrap: &str) -> Result<(), RunError> {
     let wanted = &experiment.cluster.features;
     if wanted.is_empty() {
         return Ok(());
     }
     let found = probe::features(bootstrap).await;
-    let found =
-        found.map_err(|error| RunModeError::failed(&format!("cannot read the features of {bootstrap}"), error))?;
+    let found = found.map_err(|error| RunError::failed(&format!("cannot read the features of {bootstrap}"), error))?;
     for (feature, wanted) in wanted {
         let has = found.get(feature).copied().unwrap_or(0);
         if has != *wanted {
-            return Err(RunModeError::CannotDo(format!(
-                "the experiment needs the feature {feature}={wanted}, but on the cluster it is {has}"
-            )));
+            return Err(RunError::CannotDo(message!("run-mode-other-feature", feature, wanted, has)));
         }
     }
     Ok(())
 }
 
-fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<(), RunModeError> {
+fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<(), RunError> {
     let kind = BROKER_KEYS.find(key).map(|key| key.kind);
     let as_shown = |value: &str| kind.map_or_else(|| value.to_owned(), |kind| shown(kind, value));
     let wanted = as_shown(wanted);
-    let has = match found.iter().find(|entry| entry.name == key) {
-        None => "is unknown".to_owned(),
+    let difference = match found.iter().find(|entry| entry.name == key) {
+        None => message!("run-mode-unknown-key", key, wanted, node),
         // Nobody is told what it is.
         Some(entry) if entry.is_sensitive => return Ok(()),
         Some(ConfigEntry { value: Some(value), .. }) if as_shown(value) == wanted => return Ok(()),
-        Some(ConfigEntry { value: Some(value), .. }) => format!("is {value}"),
-        Some(ConfigEntry { value: None, .. }) => "is not set".to_owned(),
+        Some(ConfigEntry { value: Some(value), .. }) => message!("run-mode-other-value", key, wanted, node, value),
+        Some(ConfigEntry { value: None, .. }) => message!("run-mode-unset-key", key, wanted, node),
     };
-    Err(RunModeError::CannotDo(format!("the experiment needs {key}={wanted}, but on broker {node} it {has}")))
+    Err(RunError::CannotDo(difference))
 }
 
 /// What is in force on a broker.
-async fn configs_of(node: i32, bootstrap: &str) -> Result<Vec<ConfigEntry>, RunModeError> {
+async fn configs_of(node: i32, bootstrap: &str) -> Result<Vec<ConfigEntry>, RunError> {
     let describe = Command::Admin(AdminCommand::DescribeConfigs { resource: ConfigResource::Broker(node) });
     let entries = with_admin(bootstrap.to_owned(), Routes::default(), move |mut admin| {
         match admin.call(describe, RESPONSE_TIMEOUT) {
@@ -67,5 +65,5 @@ async fn configs_of(node: i32, bootstrap: &str) -> Result<Vec<ConfigEntry>, RunM
             _ => Err("no response within 10 s".to_owned()),
         }
     });
-    entries.await.map_err(|why| RunModeError::failed(&format!("cannot read the configuration of broker {node}"), why))
+    entries.await.map_err(|why| RunError::failed(&format!("cannot read the configuration of broker {node}"), why))
 }

@@ -1,19 +1,21 @@
 //! Runs an experiment's programs on the real clock, and injects its faults on time.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use tokio::sync::mpsc;
 
 use super::clients::{ClientReply, Clients};
 use super::progress::Progress;
-use super::{Cluster, NodeChange, NodeEvent, Ran, RunModeError};
+use super::{Cluster, NodeChange, NodeEvent, Outcome, Ran, RunError};
 use crate::experiment::Party;
 use crate::lab::{RUN_MAX, WARM_UP_MAX};
+use crate::message::{Message, message};
 use crate::native::os::StopSignals;
 use crate::native::proxy::{FaultTriggered, Proxies};
 use crate::native::shell::Clock;
 use crate::node::{Duration, Instant};
-use crate::runner::{FaultStep, FaultStepKind, Order, ProcessIds, Programs, Unfinished};
+use crate::ordered::BTreeMap;
+use crate::runner::{FaultStep, FaultStepKind, Order, ProcessIds, Programs};
 use crate::sim::{Fault, ProcessId};
 
 pub struct Director {
@@ -42,8 +44,10 @@ impl Director {
     }
 
     fn schedule_faults(&mut self, steps: impl FnOnce(&mut Programs, ProcessIds<'_>) -> Vec<FaultStep>) {
-        self.schedule.extend(steps(&mut self.programs, ProcessIds { servers: &self.servers, clients: &self.clients }));
-        self.schedule.make_contiguous().sort_by_key(|step| step.at);
+        for step in steps(&mut self.programs, ProcessIds { servers: &self.servers, clients: &self.clients }) {
+            let index = self.schedule.partition_point(|earlier| earlier.at <= step.at);
+            self.schedule.insert(index, step);
+        }
     }
 
     pub async fn run(
@@ -53,18 +57,20 @@ impl Director {
         events: &mut mpsc::UnboundedReceiver<NodeEvent>,
         until: Option<Duration>,
         progress: &Progress,
-    ) -> Result<(Ran, Vec<Unfinished>), RunModeError> {
+    ) -> Result<Outcome, RunError> {
         let mut clients = Clients::start(&self.programs, cluster.bootstrap_servers(), &proxies, self.seed, self.clock)?;
         self.programs.warm_up(&mut self.orders);
         let warm_up_limit = self.clock.now().mono + WARM_UP_MAX;
         while !self.programs.is_warm() {
             progress.update(&self.programs, self.clock.now().mono);
             self.step(&mut clients, &mut proxies, cluster, events, warm_up_limit).await?;
-            if let Some(failure) = self.programs.measures().failures.first() {
-                return Err(RunModeError::Failed(format!("{}: {}", failure.client, failure.what)));
+            if let ([failure, ..], [what, ..]) =
+                (&self.programs.measures().failures[..], self.programs.failure_messages())
+            {
+                return Err(RunError::Failed(Message::verbatim(&failure.client).with_detail(what)));
             }
             if self.clock.now().mono >= warm_up_limit {
-                return Err(RunModeError::Failed("the topics were not ready within 60 s".to_owned()));
+                return Err(RunError::Failed(message!("run-mode-topics-not-ready")));
             }
         }
         let begun = self.clock.now().mono;
@@ -79,7 +85,8 @@ impl Director {
         let elapsed = self.clock.now().mono.since(begun);
         let remarks = cluster.remarks(self.programs.measures())?;
         let ran = Ran { measures: self.programs.measures().clone(), elapsed, ended: self.programs.ended(), remarks };
-        Ok((ran, self.programs.unfinished()))
+        let failure_messages = self.programs.failure_messages().to_vec();
+        Ok(Outcome { ran, unfinished: self.programs.unfinished(), failure_messages })
     }
 
     /// Injects the faults that are due and submits the commands, then waits for one event.
@@ -90,7 +97,7 @@ impl Director {
         cluster: &mut impl Cluster,
         events: &mut mpsc::UnboundedReceiver<NodeEvent>,
         limit: Instant,
-    ) -> Result<(), RunModeError> {
+    ) -> Result<(), RunError> {
         if self.programs.begun().is_some() {
             let now = self.clock.now().mono;
             self.schedule_faults(|programs, ids| programs.due_fault_steps(now, ids));
@@ -105,7 +112,7 @@ impl Director {
         tokio::select! {
             reply = clients.replies.recv() => {
                 let Some(ClientReply { at, client, call, reply }) = reply else {
-                    return Err(RunModeError::Failed("all client threads have exited".to_owned()));
+                    return Err(RunError::Failed(Message::verbatim("all client threads have exited")));
                 };
                 self.programs.reply(at, client, call, &reply, &mut self.orders);
             }
@@ -161,11 +168,11 @@ impl Director {
 }
 
 /// Returns early on Ctrl-C, so that the caller can clean up.
-pub async fn unless_interrupted<T>(run: impl Future<Output = Result<T, RunModeError>>) -> Result<T, RunModeError> {
+pub async fn unless_interrupted<T>(run: impl Future<Output = Result<T, RunError>>) -> Result<T, RunError> {
     let mut signals =
-        StopSignals::install().map_err(|error| RunModeError::failed("cannot install signal handlers", error))?;
+        StopSignals::install().map_err(|error| RunError::failed("cannot install signal handlers", error))?;
     tokio::select! {
         ran = run => ran,
-        _ = signals.next() => Err(RunModeError::Interrupted),
+        _ = signals.next() => Err(RunError::Interrupted),
     }
 }

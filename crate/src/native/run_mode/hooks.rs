@@ -8,8 +8,9 @@ use std::sync::Arc;
 
 use tokio::sync::mpsc;
 
-use super::{Cluster, NODE_VERBS, NodeChange, NodeEvent, RunModeError, comparison, node_faults};
+use super::{Cluster, NodeChange, NodeEvent, REAL_TIME_VERBS, RunError, comparison, node_faults};
 use crate::experiment::{Experiment, FaultKind, Party};
+use crate::message::{Argument, Message, message};
 use crate::native::shell::Clock;
 use crate::native::{os, probe};
 use crate::node::{Address, Instant};
@@ -27,10 +28,15 @@ pub struct Hooks(BTreeMap<Verb, String>);
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BadHook(String);
 
+impl Argument for BadHook {
+    fn to_message(&self) -> Message {
+        message!("run-mode-bad-hook", argument = self.0, events = REAL_TIME_VERBS.map(Verb::name).join(", "))
+    }
+}
+
 impl std::fmt::Display for BadHook {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let events = NODE_VERBS.map(Verb::name).join(", ");
-        write!(f, "--on {}: expected EVENT=COMMAND with EVENT one of {events}", self.0)
+        write!(f, "{}", self.to_message())
     }
 }
 
@@ -42,24 +48,21 @@ impl Hooks {
             let (event, command) = argument.split_once('=')?;
             // The released name, after SIGSTOP.
             let verb = if event == "stop" { Verb::Pause } else { Verb::named(event)? };
-            (NODE_VERBS.contains(&verb) && !command.trim().is_empty()).then(|| (verb, command.to_owned()))
+            (REAL_TIME_VERBS.contains(&verb) && !command.trim().is_empty()).then(|| (verb, command.to_owned()))
         };
         let hooks = arguments.iter().map(|argument| parse(argument).ok_or_else(|| BadHook(argument.clone())));
         hooks.collect::<Result<_, _>>().map(Hooks)
     }
 
     /// Replaces `{node}`, and `{batches}` for a power cut. The error says which hook to add.
-    fn command(&self, fault: Fault, node: i32) -> Result<String, String> {
+    fn command(&self, fault: Fault, node: i32) -> Result<String, Message> {
         let name = fault.verb().name();
         let command = self.0.get(&fault.verb()).map(|command| command.replace("{node}", &node.to_string()));
-        let command = command.ok_or_else(|| {
-            format!("the experiment's faults need a `{name}` command: add --on '{name}=COMMAND {{node}}'")
-        })?;
+        let command = command.ok_or_else(|| message!("run-mode-needs-hook", name))?;
         match fault {
-            Fault::PowerCut { batches: Some(_), .. } if !command.contains(BATCHES) => Err(format!(
-                "this power cut removes a given number of batches from each log: add --on '{name}=COMMAND {{node}} \
-                 {BATCHES}'"
-            )),
+            Fault::PowerCut { batches: Some(_), .. } if !command.contains(BATCHES) => {
+                Err(message!("run-mode-hook-needs-batches", name))
+            }
             Fault::PowerCut { batches: Some(batches), .. } => Ok(command.replace(BATCHES, &batches.to_string())),
             _ => Ok(command),
         }
@@ -92,17 +95,16 @@ impl ExternalCluster {
         clock: Clock,
         bootstrap: &str,
         hooks: Hooks,
-    ) -> Result<(ExternalCluster, mpsc::UnboundedReceiver<NodeEvent>), RunModeError> {
+    ) -> Result<(ExternalCluster, mpsc::UnboundedReceiver<NodeEvent>), RunError> {
         for (_, fault) in node_faults(experiment) {
-            hooks.command(fault, 0).map_err(RunModeError::CannotDo)?;
+            hooks.command(fault, 0).map_err(RunError::CannotDo)?;
         }
         if experiment.faults.iter().any(|fault| is_between_nodes(&fault.what)) {
-            let message = "--bootstrap cannot inject faults between nodes: use --real";
-            return Err(RunModeError::CannotDo(message.to_owned()));
+            return Err(RunError::CannotDo(message!("run-mode-between-nodes")));
         }
-        let addresses = probe::brokers(bootstrap)
-            .await
-            .map_err(|error| RunModeError::failed(&format!("cannot reach a Kafka cluster at {bootstrap}"), error))?;
+        let addresses = probe::brokers(bootstrap).await.map_err(|error| {
+            RunError::Failed(message!("run-mode-unreachable", bootstrap, error = error.to_string()))
+        })?;
         compare_nodes(experiment, &addresses)?;
         comparison::compare_keys(experiment, bootstrap).await?;
         comparison::compare_features(experiment, bootstrap).await?;
@@ -127,18 +129,14 @@ fn is_between_nodes(kind: &FaultKind) -> bool {
 }
 
 /// Checks that the cluster has the experiment's broker ids.
-fn compare_nodes(experiment: &Experiment, found: &BTreeMap<i32, Address>) -> Result<(), RunModeError> {
+fn compare_nodes(experiment: &Experiment, found: &BTreeMap<i32, Address>) -> Result<(), RunError> {
     let wanted: BTreeSet<i32> = experiment.brokers().map(|node| node.id).collect();
     let found: BTreeSet<i32> = found.keys().copied().collect();
     if wanted == found {
         return Ok(());
     }
     let list = |ids: &BTreeSet<i32>| ids.iter().map(i32::to_string).collect::<Vec<_>>().join(", ");
-    Err(RunModeError::CannotDo(format!(
-        "the experiment needs the broker ids [{}], but the cluster has the ids [{}]",
-        list(&wanted),
-        list(&found)
-    )))
+    Err(RunError::CannotDo(message!("run-mode-other-brokers", wanted = list(&wanted), found = list(&found))))
 }
 
 impl Cluster for ExternalCluster {
@@ -177,7 +175,7 @@ impl Cluster for ExternalCluster {
         }
     }
 
-    fn remarks(&mut self, _measures: &Measures) -> Result<Vec<String>, RunModeError> {
+    fn remarks(&mut self, _measures: &Measures) -> Result<Vec<String>, RunError> {
         let remark = |run: &HookRun| match run.end {
             Some(end) => format!("hook `{}` took {} ms", run.name, end.since(run.begin).as_ms()),
             None => format!("hook `{}` is still running", run.name),
@@ -202,18 +200,18 @@ pub async fn leftovers(bootstrap: &str, suffix: &str) -> Option<String> {
     ))
 }
 
-async fn run_hook(command: &str) -> Result<(), RunModeError> {
+async fn run_hook(command: &str) -> Result<(), RunError> {
     let status = os::shell_command(command)
         .stdin(Stdio::null())
         .stdout(Stdio::null())
         .kill_on_drop(true)
         .status()
         .await
-        .map_err(|error| RunModeError::failed(command, error))?;
+        .map_err(|error| RunError::failed(command, error))?;
     if status.success() {
         return Ok(());
     }
-    Err(RunModeError::CannotDo(format!("the hook `{command}` failed: {status}")))
+    Err(RunError::CannotDo(message!("run-mode-hook-failed", command, status = status.to_string())))
 }
 
 /// Reports when a starting broker lists itself in its metadata, which it does once it is unfenced.

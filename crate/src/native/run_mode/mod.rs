@@ -6,6 +6,7 @@
 mod clients;
 mod comparison;
 mod director;
+mod error;
 mod hooks;
 mod processes;
 mod progress;
@@ -14,6 +15,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use crate::experiment::{Experiment, Role};
+use crate::message::{Message, message};
 use crate::native::os;
 use crate::native::proxy::Proxies;
 use crate::native::shell::Clock;
@@ -22,6 +24,8 @@ use crate::runner::{Programs, Unfinished};
 use crate::script::Measures;
 use crate::sim::{Fault, ProcessId, Verb};
 
+pub(crate) use self::error::RunError;
+pub use self::error::RunModeError;
 use self::progress::Progress;
 pub use hooks::{BadHook, Hooks};
 
@@ -40,35 +44,16 @@ pub struct Ran {
     pub remarks: Vec<String>,
 }
 
-/// Why a run has no result.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum RunModeError {
-    /// The run mode cannot do something that the experiment needs: what, and how to fix it.
-    CannotDo(String),
-    Failed(String),
-    /// The user pressed Ctrl-C.
-    Interrupted,
-}
-
-impl std::fmt::Display for RunModeError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            RunModeError::CannotDo(text) | RunModeError::Failed(text) => f.write_str(text),
-            RunModeError::Interrupted => f.write_str("interrupted"),
-        }
-    }
-}
-
-impl std::error::Error for RunModeError {}
-
-impl RunModeError {
-    fn failed(what: &str, error: impl std::fmt::Display) -> RunModeError {
-        RunModeError::Failed(format!("{what}: {error}"))
-    }
+/// A [`Ran`], with what its report needs.
+pub(crate) struct Outcome {
+    pub ran: Ran,
+    pub unfinished: Vec<Unfinished>,
+    /// Parallel to [`Measures::failures`].
+    pub failure_messages: Vec<Message>,
 }
 
 /// The node faults that work outside the simulator.
-const NODE_VERBS: [Verb; 7] =
+const REAL_TIME_VERBS: [Verb; 7] =
     [Verb::Kill, Verb::Shutdown, Verb::PowerCut, Verb::DiskLost, Verb::Restart, Verb::Pause, Verb::Resume];
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -76,7 +61,7 @@ enum NodeChange {
     Stopped,
     Serving,
     /// The run cannot continue.
-    Failed(RunModeError),
+    Failed(RunError),
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -91,12 +76,12 @@ trait Cluster {
     /// Whether a restart waits for `boot_ms`. Kafka has a start-up time of its own.
     const DELAYS_BOOT: bool;
     fn bootstrap_servers(&self) -> String;
-    /// Injects one of [`NODE_VERBS`] without blocking. The result arrives as a [`NodeEvent`].
+    /// Injects one of [`REAL_TIME_VERBS`] without blocking. The result arrives as a [`NodeEvent`].
     fn inject(&mut self, node: i32, fault: Fault);
     /// Called before the programs see the event.
     fn on_event(&mut self, _event: &NodeEvent) {}
     /// Lines to print after the report.
-    fn remarks(&mut self, measures: &Measures) -> Result<Vec<String>, RunModeError>;
+    fn remarks(&mut self, measures: &Measures) -> Result<Vec<String>, RunError>;
 }
 
 /// Runs an experiment on our own nodes: one process each, started from the binary at `steplog`.
@@ -106,16 +91,16 @@ pub fn real(
     until: Option<Duration>,
     steplog: &Path,
 ) -> Result<Ran, RunModeError> {
-    run_processes(experiment, seed, until, steplog).map(|(ran, _)| ran)
+    Ok(run_processes(experiment, seed, until, steplog)?.ran)
 }
 
-/// As [`real`], with the programs that did not finish.
+/// As [`real`], with what a report needs and an error in each language.
 pub(crate) fn run_processes(
     experiment: Arc<Experiment>,
     seed: u64,
     until: Option<Duration>,
     steplog: &Path,
-) -> Result<(Ran, Vec<Unfinished>), RunModeError> {
+) -> Result<Outcome, RunError> {
     reject_simulator_faults(&experiment)?;
     reject_unavailable_signals(&experiment)?;
     let progress = Progress::start("starting the nodes");
@@ -145,17 +130,17 @@ pub fn bootstrap(
     address: &str,
     hooks: Hooks,
 ) -> Result<Ran, RunModeError> {
-    run_on_cluster(experiment, seed, until, address, hooks).map(|(ran, _)| ran)
+    Ok(run_on_cluster(experiment, seed, until, address, hooks)?.ran)
 }
 
-/// As [`bootstrap`], with the programs that did not finish.
+/// As [`bootstrap`], with what a report needs and an error in each language.
 pub(crate) fn run_on_cluster(
     experiment: Arc<Experiment>,
     seed: u64,
     until: Option<Duration>,
     address: &str,
     hooks: Hooks,
-) -> Result<(Ran, Vec<Unfinished>), RunModeError> {
+) -> Result<Outcome, RunError> {
     reject_simulator_faults(&experiment)?;
     let progress = Progress::start("connecting to the cluster");
     let suffix = run_suffix();
@@ -173,14 +158,11 @@ pub(crate) fn run_on_cluster(
         let ran = director::unless_interrupted(ran).await;
         match (ran, hooks::leftovers(address, &suffix).await) {
             (ran, None) => ran,
-            (Ok((mut ran, unfinished)), Some(leftovers)) => {
-                ran.remarks.extend(leftovers.lines().map(str::to_owned));
-                Ok((ran, unfinished))
+            (Ok(mut outcome), Some(leftovers)) => {
+                outcome.ran.remarks.extend(leftovers.lines().map(str::to_owned));
+                Ok(outcome)
             }
-            (Err(RunModeError::CannotDo(text)), Some(leftovers)) => {
-                Err(RunModeError::CannotDo(format!("{text}\n{leftovers}")))
-            }
-            (Err(error), Some(leftovers)) => Err(RunModeError::Failed(format!("{error}\n{leftovers}"))),
+            (Err(error), Some(leftovers)) => Err(error.with_lines(&leftovers)),
         }
     })
 }
@@ -189,8 +171,8 @@ async fn proxies(
     experiment: &Experiment,
     address: impl Fn(i32, Role) -> Option<Address>,
     clock: Clock,
-) -> Result<Proxies, RunModeError> {
-    let failed = |error| RunModeError::failed("cannot start the proxy for network faults", error);
+) -> Result<Proxies, RunError> {
+    let failed = |error| RunError::failed("cannot start the proxy for network faults", error);
     Proxies::for_faults(experiment, address, clock).await.map_err(failed)
 }
 
@@ -203,32 +185,31 @@ fn node_faults(experiment: &Experiment) -> impl Iterator<Item = (usize, Fault)> 
     })
 }
 
-fn reject_simulator_faults(experiment: &Experiment) -> Result<(), RunModeError> {
+fn reject_simulator_faults(experiment: &Experiment) -> Result<(), RunError> {
     let message = node_faults(experiment).find_map(|(_, fault)| match fault {
-        Fault::TornWrite { .. } => {
-            Some("a power cut with `bytes` works only in the simulator: run it without --real or --bootstrap".into())
-        }
-        _ if NODE_VERBS.contains(&fault.verb()) => None,
-        _ => Some(format!("a `{}` fault needs the simulator: run without --real or --bootstrap", fault.verb().name())),
+        Fault::TornWrite { .. } => Some(message!("run-mode-torn-write")),
+        _ if REAL_TIME_VERBS.contains(&fault.verb()) => None,
+        _ => Some(message!("run-mode-needs-simulator", verb = fault.verb().name())),
     });
-    message.map_or(Ok(()), |message| Err(RunModeError::CannotDo(message)))
+    message.map_or(Ok(()), |message| Err(RunError::CannotDo(message)))
 }
 
 /// Windows cannot pause a process.
-fn reject_unavailable_signals(experiment: &Experiment) -> Result<(), RunModeError> {
+fn reject_unavailable_signals(experiment: &Experiment) -> Result<(), RunError> {
     let Some((number, fault)) =
         node_faults(experiment).find(|(_, fault)| fault.verb() == Verb::Pause && !os::CAN_PAUSE_PROCESSES)
     else {
         return Ok(());
     };
-    let kind = if matches!(fault, Fault::Die { .. }) { "`kill` with `dying_ms`" } else { "`pause`" };
-    Err(RunModeError::CannotDo(format!(
-        "fault {number} ({kind}) needs the Unix signal SIGSTOP, which Windows does not have: run without --real, or in WSL"
-    )))
+    let kind = match fault {
+        Fault::Die { .. } => message!("run-mode-slow-kill"),
+        _ => Message::verbatim("`pause`"),
+    };
+    Err(RunError::CannotDo(message!("run-mode-needs-sigstop", number, kind)))
 }
 
-fn block_on<T>(run: impl Future<Output = Result<T, RunModeError>>) -> Result<T, RunModeError> {
-    let runtime = super::runtime().map_err(|error| RunModeError::failed("cannot start the async runtime", error))?;
+fn block_on<T>(run: impl Future<Output = Result<T, RunError>>) -> Result<T, RunError> {
+    let runtime = super::runtime().map_err(|error| RunError::failed("cannot start the async runtime", error))?;
     tokio::task::LocalSet::new().block_on(&runtime, run)
 }
 

@@ -7,10 +7,11 @@ use std::path::{Path, PathBuf};
 
 use tokio::sync::mpsc;
 
-use super::{Cluster, NodeChange, NodeEvent, RunModeError, node_faults};
+use super::{Cluster, NodeChange, NodeEvent, RunError, node_faults};
 use crate::config::properties;
 use crate::experiment::{Experiment, Party, Role, ServerNode};
 use crate::log::LOG_SUFFIX;
+use crate::message::Message;
 use crate::native::file_disk::remove_directory;
 use crate::native::nodes::{NodeProcess, Ports, ProcessEvent, TemporaryDirectory};
 use crate::native::os::Signal;
@@ -50,10 +51,10 @@ struct Node {
 }
 
 /// A port for every listener of every node.
-pub fn ports(experiment: &Experiment) -> Result<Ports, RunModeError> {
+pub fn ports(experiment: &Experiment) -> Result<Ports, RunError> {
     let nodes = experiment.cluster.nodes.iter();
     let listeners: Vec<(i32, Role)> = nodes.flat_map(|node| node.roles.iter().map(|role| (node.id, *role))).collect();
-    Ports::reserve(&listeners, None).map_err(|(_, error)| RunModeError::failed("cannot reserve ports", error))
+    Ports::reserve(&listeners, None).map_err(|(_, error)| RunError::failed("cannot reserve ports", error))
 }
 
 impl Processes {
@@ -63,9 +64,9 @@ impl Processes {
         steplog: &Path,
         ports: Ports,
         proxies: &Proxies,
-    ) -> Result<(Processes, mpsc::UnboundedReceiver<NodeEvent>), RunModeError> {
+    ) -> Result<(Processes, mpsc::UnboundedReceiver<NodeEvent>), RunError> {
         let directory = TemporaryDirectory::create(&experiment.name)
-            .map_err(|error| RunModeError::failed("cannot create a temporary directory", error))?;
+            .map_err(|error| RunError::failed("cannot create a temporary directory", error))?;
         let mut nodes = BTreeMap::new();
         for node in &experiment.cluster.nodes {
             nodes.insert(node.id, Node::new(experiment, node, steplog, &ports, proxies, directory.path())?);
@@ -78,10 +79,7 @@ impl Processes {
         Ok((processes, receiver))
     }
 
-    pub async fn wait_until_all_serve(
-        &self,
-        events: &mut mpsc::UnboundedReceiver<NodeEvent>,
-    ) -> Result<(), RunModeError> {
+    pub async fn wait_until_all_serve(&self, events: &mut mpsc::UnboundedReceiver<NodeEvent>) -> Result<(), RunError> {
         let mut missing: Vec<i32> = self.nodes.keys().copied().collect();
         let all_serve = async {
             while !missing.is_empty()
@@ -97,7 +95,7 @@ impl Processes {
         };
         match tokio::time::timeout(START_TIMEOUT, all_serve).await {
             Ok(result) => result,
-            Err(_) => Err(RunModeError::Failed(format!("these nodes did not start within 30 s: {missing:?}"))),
+            Err(_) => Err(RunError::failed("these nodes did not start within 30 s", format!("{missing:?}"))),
         }
     }
 
@@ -125,7 +123,7 @@ fn forwarder(node: i32, clock: Clock, events: mpsc::UnboundedSender<NodeEvent>) 
         let ProcessEvent::Exited { how, is_requested } = event else { return send(NodeChange::Serving) };
         send(NodeChange::Stopped);
         if !is_requested {
-            send(NodeChange::Failed(RunModeError::Failed(format!("node {node} exited unexpectedly: {how}"))));
+            send(NodeChange::Failed(RunError::failed(&format!("node {node} exited unexpectedly"), how)));
         }
     }
 }
@@ -162,10 +160,8 @@ impl Cluster for Processes {
         if let Some(loss) = node.disk_loss.take()
             && let Err(error) = node.damage_files(loss)
         {
-            return self.fail(
-                event.node,
-                RunModeError::failed(&format!("cannot damage the files of node {}", event.node), error),
-            );
+            return self
+                .fail(event.node, RunError::failed(&format!("cannot damage the files of node {}", event.node), error));
         }
         if std::mem::take(&mut node.restarts) {
             self.launch(event.node);
@@ -173,7 +169,7 @@ impl Cluster for Processes {
     }
 
     /// Compares what was fetched with the files.
-    fn remarks(&mut self, measures: &Measures) -> Result<Vec<String>, RunModeError> {
+    fn remarks(&mut self, measures: &Measures) -> Result<Vec<String>, RunError> {
         let mut remarks = self.emulated.clone();
         let Some(drained) = &measures.drained else {
             return Ok(remarks);
@@ -194,11 +190,11 @@ impl Processes {
         let on_change = forwarder(id, self.clock, self.events.clone());
         let Some(node) = self.nodes.get_mut(&id) else { return };
         if let Err(error) = node.process.start(on_change) {
-            self.fail(id, RunModeError::failed(&format!("cannot start node {id}"), error));
+            self.fail(id, RunError::failed(&format!("cannot start node {id}"), error));
         }
     }
 
-    fn fail(&self, node: i32, error: RunModeError) {
+    fn fail(&self, node: i32, error: RunError) {
         let _ = self.events.send(NodeEvent { at: self.clock.now().mono, node, change: NodeChange::Failed(error) });
     }
 
@@ -207,7 +203,7 @@ impl Processes {
         &self,
         TopicPartition { topic, partition }: &TopicPartition,
         batches: &[&[u8]],
-    ) -> Result<String, RunModeError> {
+    ) -> Result<String, RunError> {
         let name = format!("{topic}-{partition}");
         let has = |node: &Node| log_contains(node.log_of(&name).unwrap_or_default(), batches);
         let same: Vec<String> = self.nodes.iter().filter(|(_, node)| has(node)).map(|(id, _)| id.to_string()).collect();
@@ -215,7 +211,7 @@ impl Processes {
         let fetched =
             format!("log file check of {name}: `drain` fetched {} batches of {} bytes", batches.len(), listed(&sizes));
         match same.as_slice() {
-            [] => Err(RunModeError::Failed(format!("{fetched}, but no node has these bytes in its log files"))),
+            [] => Err(RunError::Failed(Message::verbatim(fetched + ", but no node has these bytes in its log files"))),
             [one] => Ok(format!("{fetched}; the same bytes are in the log files of node {one}")),
             _ => Ok(format!("{fetched}; the same bytes are in the log files of nodes {}", same.join(", "))),
         }
@@ -253,13 +249,13 @@ impl Node {
         ports: &Ports,
         proxies: &Proxies,
         directory: &Path,
-    ) -> Result<Node, RunModeError> {
+    ) -> Result<Node, RunError> {
         let log_dir = directory.join(format!("node-{}", node.id));
         let mut keys = node.properties(experiment, |node, role| ports.address(node.id, role));
         keys.insert("log.dirs".to_owned(), log_dir.display().to_string());
         let file = directory.join(format!("node-{}.properties", node.id));
         std::fs::write(&file, properties::write(&keys))
-            .map_err(|error| RunModeError::failed(&file.display().to_string(), error))?;
+            .map_err(|error| RunError::failed(&file.display().to_string(), error))?;
         let mut arguments: Vec<OsString> = vec![file.into()];
         for (name, level) in &experiment.cluster.features {
             arguments.extend(["--feature".into(), format!("{name}={level}").into()]);

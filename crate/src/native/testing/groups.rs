@@ -45,20 +45,15 @@ impl Cluster {
     pub fn describe_group(&self, group: &str) -> Result<Group, Error> {
         let mut admin = self.connect_admin(format!("describe group {group:?}"))?;
         let describe = AdminCommand::DescribeGroup { group: group.to_owned() };
-        let GroupDescription { coordinator, protocol, state, members, share_offsets, .. } =
-            call!(admin, Command::Admin(describe), Reply::Group(description) => description);
+        let description = call!(admin, Command::Admin(describe), Reply::Group(description) => description);
+        let stored = description
+            .offsets(group, |list| Ok(call!(admin, Command::Admin(list), Reply::Offsets(offsets) => offsets)))?;
+        let GroupDescription { coordinator, protocol, state, members, .. } = description;
         let assigned = members.iter().flat_map(|member| &member.assignment);
         // The offset, and the lag if the broker reports it.
         let mut partitions: BTreeMap<_, _> = assigned.map(|partition| (partition.clone(), (None, None))).collect();
-        if protocol == "share" {
-            for (partition, offset, lag) in share_offsets {
-                partitions.insert(partition, (Some(offset), (lag >= 0).then_some(lag)));
-            }
-        } else {
-            let list = AdminCommand::ListGroupOffsets { group: group.to_owned(), require_stable: false };
-            for (partition, offset) in call!(admin, Command::Admin(list), Reply::Offsets(offsets) => offsets) {
-                partitions.insert(partition, ((offset >= 0).then_some(offset), None));
-            }
+        for (partition, offset, lag) in stored {
+            partitions.insert(partition, ((offset >= 0).then_some(offset), lag.filter(|lag| *lag >= 0)));
         }
         let mut offsets = Vec::new();
         for (partition, (committed, reported_lag)) in partitions {

@@ -12,6 +12,7 @@ use crate::script::expression::Value;
 use crate::script::program::Query;
 use crate::script::suffix::{Suffix, TRANSACTION_STATE_TOPIC};
 use crate::script::{Field, QueryResult};
+use crate::sorting::SharedSort;
 use crate::wire::messages::transaction_records::{TransactionLogKey, TransactionLogValue};
 use crate::wire::prefixed::{decode_key, decode_versioned};
 
@@ -40,7 +41,7 @@ pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Resu
             let count = *call!(calls, Command::PartitionsFor { topic: topic.clone() } => Partitions);
             let partitions = (0..count).map(|partition| TopicPartition { topic: topic.clone(), partition }).collect();
             let mut offsets = call!(calls, Command::EndOffsets { partitions } => Offsets).clone();
-            offsets.sort_unstable();
+            offsets.shared_sort();
             vec![(Field::Offsets, Value::List(offsets.iter().map(|(_, offset)| *offset).collect()))]
         }
         Query::GroupMetadata => {
@@ -52,15 +53,9 @@ pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Resu
 
 fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     let description = call!(calls, Admin(AdminCommand::DescribeGroup { group: group.clone() }) => Group);
-    // Each partition with its offset, and its lag if the broker reports that.
-    let mut committed: Vec<_> = if description.protocol == "share" {
-        description.share_offsets.iter().map(|(partition, offset, lag)| (partition, *offset, Some(*lag))).collect()
-    } else {
-        let list_offsets = AdminCommand::ListGroupOffsets { group, require_stable: false };
-        let offsets = call!(calls, Admin(list_offsets) => Offsets);
-        offsets.iter().map(|(partition, offset)| (partition, *offset, None)).collect()
-    };
-    committed.sort_by_key(|&(partition, ..)| (suffix.strip(&partition.topic), partition.partition));
+    let offsets = description.offsets::<Interrupt>(&group, |list| Ok(call!(calls, Admin(list) => Offsets).clone()))?;
+    let mut committed: Vec<_> = offsets.iter().map(|(partition, offset, lag)| (partition, *offset, *lag)).collect();
+    committed.shared_sort_by_key(|&(partition, ..)| (suffix.strip(&partition.topic), partition.partition));
     let mut lag = Vec::new();
     for &(partition, offset, reported) in &committed {
         lag.push(match reported {
@@ -69,7 +64,7 @@ fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryR
         });
     }
     let mut members: Vec<&MemberDescription> = description.members.iter().collect();
-    members.sort_by_key(|&member| &member.client_id);
+    members.shared_sort_by_key(|&member| &member.client_id);
     let assignment = |member: &&MemberDescription| {
         format!("{}: {}", member.client_id, suffix.labels(&member.assignment).join(" ")).trim_end().to_string()
     };

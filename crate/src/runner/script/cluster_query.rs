@@ -1,14 +1,14 @@
 //! An admin client's queries: one whose result is stored, or those of a `wait until`, repeated until its condition
 //! holds. A query may take several requests: `logs` reads each replica separately.
 
-use super::running::State;
-use super::{Order, Programs};
 use crate::checksum::crc32c_append;
 use crate::node::{AdminCommand, CallId, Command, Duration, Exception, Instant, ReplicaRead, Reply, TopicPartition};
 use crate::record::Batches;
+use crate::runner::context::Context;
 use crate::script::expression::Value;
-use crate::script::program::{QUERY_INTERVAL, StatementKind, WorkersCall};
+use crate::script::program::QUERY_INTERVAL;
 use crate::script::question::{Field, QueryKind, QueryResult, Question};
+use crate::sorting::SharedSort;
 
 /// A node may be down or paused. After this long, the request is retried, or the replica counts as unavailable.
 const REQUEST_TIMEOUT: Duration = Duration::from_ms(1_000);
@@ -19,7 +19,7 @@ pub(super) const EARLIEST: i64 = -2;
 
 #[derive(Debug, Clone)]
 pub(super) struct ClusterQuery {
-    /// Run in order; `at` is the index of the current one.
+    /// At least one. They run in order; `at` is the index of the current one.
     questions: Vec<Question>,
     at: usize,
     progress: Progress,
@@ -27,7 +27,7 @@ pub(super) struct ClusterQuery {
     /// The call in flight; `None` during the backoff.
     call: Option<CallId>,
     /// When the request times out, or the backoff ends.
-    pub(super) until: Instant,
+    until: Instant,
 }
 
 /// The partial result of one query.
@@ -60,124 +60,78 @@ enum Next {
 }
 
 impl ClusterQuery {
-    pub(super) fn waits_for(&self, call: CallId) -> bool {
+    /// `None` without questions.
+    pub fn start(questions: Vec<Question>, cx: &mut Context<'_>) -> Option<ClusterQuery> {
+        let command = first_command(questions.first()?, cx);
+        let (call, until) = (Some(cx.order(Command::Admin(command.clone()))), cx.now + REQUEST_TIMEOUT);
+        Some(ClusterQuery { questions, at: 0, progress: Progress::default(), command, call, until })
+    }
+
+    pub fn question(&self) -> &Question {
+        &self.questions[self.at]
+    }
+
+    pub fn waits_for(&self, call: CallId) -> bool {
         self.call == Some(call)
+    }
+
+    pub fn next_timeout(&self) -> Instant {
+        self.until
+    }
+
+    /// Handles the end of the backoff, or a request timeout. Returns as [`ClusterQuery::on_reply`] does.
+    pub fn on_timeout(&mut self, cx: &mut Context<'_>) -> Option<Result<QueryResult, Exception>> {
+        let is_for_replica =
+            matches!(self.command, AdminCommand::ListOffset { of: Some(_), .. } | AdminCommand::FetchReplica { .. });
+        if self.call.is_some() && is_for_replica {
+            return self.on_reply(&Reply::Failed(Exception::new("TimeoutException", String::new())), cx);
+        }
+        self.request(self.command.clone(), cx);
+        None
+    }
+
+    /// Returns the result of the current question, or sends its next request.
+    pub fn on_reply(&mut self, reply: &Reply, cx: &mut Context<'_>) -> Option<Result<QueryResult, Exception>> {
+        let question = &self.questions[self.at];
+        let of = question.of.as_ref().map(|partition| cx.suffix.partition(partition));
+        match self.progress.next(question.asks, of, reply) {
+            Next::Request(command) => {
+                self.request(command, cx);
+                None
+            }
+            Next::Done => Some(Ok(std::mem::take(&mut self.progress).result)),
+            Next::Failed(exception) => Some(Err(exception)),
+        }
+    }
+
+    /// Returns false after the last question.
+    pub fn start_next_question(&mut self, cx: &mut Context<'_>) -> bool {
+        let Some(question) = self.questions.get(self.at + 1) else { return false };
+        let command = first_command(question, cx);
+        self.at += 1;
+        self.request(command, cx);
+        true
+    }
+
+    /// Starts again with the first question after [`QUERY_INTERVAL`].
+    pub fn back_off(self, cx: &Context<'_>) -> ClusterQuery {
+        let (command, until) = (first_command(&self.questions[0], cx), cx.now + QUERY_INTERVAL);
+        ClusterQuery { at: 0, progress: Progress::default(), command, call: None, until, ..self }
+    }
+
+    fn request(&mut self, command: AdminCommand, cx: &mut Context<'_>) {
+        self.call = Some(cx.follow_up(Command::Admin(command.clone())));
+        self.command = command;
+        self.until = cx.now + REQUEST_TIMEOUT;
     }
 }
 
-impl Programs {
-    pub(super) fn start_query(
-        &mut self,
-        now: Instant,
-        client: usize,
-        questions: Vec<Question>,
-        out: &mut Vec<Order>,
-    ) -> State {
-        let Some(first) = questions.first().map(|question| self.first_command(question)) else { return State::Ready };
-        let call = Some(self.order(client, Command::Admin(first.clone()), out));
-        let until = now + REQUEST_TIMEOUT;
-        State::Querying(ClusterQuery { questions, at: 0, progress: Progress::default(), command: first, call, until })
-    }
-
-    /// Handles the end of the backoff, or a request timeout.
-    pub(super) fn retry_query_if_due(&mut self, now: Instant, client: usize, out: &mut Vec<Order>) {
-        let Some(State::Querying(query)) = self.clients.get(client).map(|running| &running.state) else { return };
-        if query.until > now {
-            return;
-        }
-        let mut query = query.clone();
-        let state = match (query.call, &query.command) {
-            (Some(_), AdminCommand::ListOffset { of: Some(_), .. } | AdminCommand::FetchReplica { .. }) => {
-                let timeout = Exception::new("TimeoutException", String::new());
-                self.handle_query_reply(now, client, query, &Reply::Failed(timeout), out)
-            }
-            _ => {
-                query.call = Some(self.follow_up(client, Command::Admin(query.command.clone()), out));
-                query.until = now + REQUEST_TIMEOUT;
-                State::Querying(query)
-            }
-        };
-        self.set_state(client, state);
-    }
-
-    /// Sends the next request, or completes the statement.
-    pub(super) fn handle_query_reply(
-        &mut self,
-        now: Instant,
-        client: usize,
-        mut query: ClusterQuery,
-        reply: &Reply,
-        out: &mut Vec<Order>,
-    ) -> State {
-        let Some(question) = query.questions.get(query.at) else { return State::Ready };
-        let of = question.of.as_ref().map(|partition| self.suffix.partition(partition));
-        let next = match query.progress.next(question.asks, of, reply) {
-            Next::Request(command) => command,
-            Next::Done => {
-                let result = std::mem::take(&mut query.progress).result;
-                if let Some(kept) = self.result_name(client) {
-                    self.measures.kept.insert(kept, result);
-                    return self.complete_call(client, None);
-                }
-                self.measures.asked.insert(question.clone(), result);
-                query.at += 1;
-                match query.questions.get(query.at) {
-                    Some(question) => self.first_command(question),
-                    None if self.is_wait_over(client) => return State::Ready,
-                    None => return self.back_off(now, query),
-                }
-            }
-            Next::Failed(exception) if self.result_name(client).is_some() => {
-                return self.complete_call(client, Some(exception));
-            }
-            // `wait until` retries after any error.
-            Next::Failed(_) => {
-                self.measures.asked.remove(question);
-                return self.back_off(now, query);
-            }
-        };
-        query.call = Some(self.follow_up(client, Command::Admin(next.clone()), out));
-        query.command = next;
-        query.until = now + REQUEST_TIMEOUT;
-        State::Querying(query)
-    }
-
-    /// Starts again with the first query after [`QUERY_INTERVAL`].
-    fn back_off(&self, now: Instant, query: ClusterQuery) -> State {
-        let Some(first) = query.questions.first().map(|question| self.first_command(question)) else {
-            return State::Ready;
-        };
-        let (progress, until) = (Progress::default(), now + QUERY_INTERVAL);
-        State::Querying(ClusterQuery { at: 0, progress, command: first, call: None, until, ..query })
-    }
-
-    fn first_command(&self, question: &Question) -> AdminCommand {
-        let of = question.of.as_ref().map(|partition| self.suffix.partition(partition));
-        match (question.asks, of) {
-            (QueryKind::Describe | QueryKind::Logs, Some(partition)) => AdminCommand::DescribePartition { partition },
-            (QueryKind::Offsets, Some(partition)) => {
-                AdminCommand::ListOffset { partition, timestamp: EARLIEST, of: None }
-            }
-            _ => AdminCommand::DescribeQuorum,
-        }
-    }
-
-    /// The name under which the current statement stores its result, if any.
-    pub(super) fn result_name(&self, client: usize) -> Option<String> {
-        let (StatementKind::Ask { kept, .. }
-        | StatementKind::Query { kept, .. }
-        | StatementKind::Handle { kept, .. }
-        | StatementKind::Workers(WorkersCall::Submit { kept, .. })) = self.current_statement(client)?
-        else {
-            return None;
-        };
-        self.program_of(client)?.kept.get(*kept as usize).map(|(name, _)| name.clone())
-    }
-
-    /// Whether the current statement is a `wait until` whose condition holds.
-    pub(super) fn is_wait_over(&self, client: usize) -> bool {
-        let statement = self.current_statement(client);
-        matches!(statement, Some(StatementKind::WaitUntil(condition)) if self.holds(client, condition))
+fn first_command(question: &Question, cx: &Context<'_>) -> AdminCommand {
+    let of = question.of.as_ref().map(|partition| cx.suffix.partition(partition));
+    match (question.asks, of) {
+        (QueryKind::Describe | QueryKind::Logs, Some(partition)) => AdminCommand::DescribePartition { partition },
+        (QueryKind::Offsets, Some(partition)) => AdminCommand::ListOffset { partition, timestamp: EARLIEST, of: None },
+        _ => AdminCommand::DescribeQuorum,
     }
 }
 
@@ -187,7 +141,7 @@ impl Progress {
         let list = |nodes: &[i32]| Value::List(nodes.iter().map(|node| i64::from(*node)).collect());
         let set = |nodes: &[i32]| {
             let mut nodes = nodes.to_vec();
-            nodes.sort_unstable();
+            nodes.shared_sort();
             list(&nodes)
         };
         match (asks, reply) {

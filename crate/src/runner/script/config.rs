@@ -2,7 +2,6 @@
 
 use crate::client::{AdminConfig, ConfigError, ConsumerSettings, ProducerSettings, ShareConsumerSettings};
 use crate::experiment::{Client, ClientKind};
-use crate::node::Exception;
 use crate::ordered::BTreeMap;
 
 /// The configured or default value of a key.
@@ -19,18 +18,14 @@ pub(super) fn setting(client: &Client, key: &str) -> Option<String> {
     keys.into_iter().find(|known| known.name == key)?.default
 }
 
-/// The exception that a client's constructor throws. An error that Kafka does not have gets the class `Refused`.
-pub(super) fn construct(kind: ClientKind, config: &BTreeMap<String, Option<String>>) -> Option<Exception> {
+/// Why a client's constructor fails, if it does.
+pub(super) fn construct(kind: ClientKind, config: &BTreeMap<String, Option<String>>) -> Option<ConfigError> {
     let defaults = BTreeMap::from([("bootstrap.servers".to_string(), "localhost:9092".to_string())]);
     let given = Client { name: String::new(), kind, config: defaults }.with_overrides(config).config;
-    let refused = match kind {
+    match kind {
         ClientKind::Producer => ProducerSettings::parse(&given).err(),
         ClientKind::Consumer => ConsumerSettings::parse(&given).err(),
         ClientKind::ShareConsumer => ShareConsumerSettings::parse(&given).err(),
         ClientKind::Admin | ClientKind::Raw => AdminConfig::parse(&given).err(),
-    };
-    match refused? {
-        ConfigError::Thrown(thrown) => Some(thrown),
-        ours => Some(Exception::new("Refused", ours.to_string())),
     }
 }

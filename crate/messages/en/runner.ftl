@@ -1,0 +1,35 @@
+## Why a program failed
+
+runner-warm-up-failed = the warm-up failed: { $exception }
+runner-transaction-open = A transaction is already open. Use db.commit or db.rollback first.
+runner-no-transaction = No transaction is open. Use db.begin first.
+runner-drain-idle = drain({ $topic }): no records for { $seconds } s
+
+## Limits of a run
+
+runner-stopped = the run stopped because { $because }. Check that every loop ends, or make the run smaller
+runner-too-many-bytes = its programs sent, printed or kept more than 1 GiB
+runner-too-many-statements = its programs ran more than 50,000,000 statements
+
+## What --real and --bootstrap cannot do
+
+run-mode-torn-write = a power cut with `bytes` works only in the simulator: run it without --real or --bootstrap
+run-mode-needs-simulator = a `{ $verb }` fault needs the simulator: run without --real or --bootstrap
+run-mode-needs-sigstop = fault { $number } ({ $kind }) needs the Unix signal SIGSTOP, which Windows does not have: run without --real, or in WSL
+run-mode-slow-kill = `kill` with `dying_ms`
+run-mode-between-nodes = --bootstrap cannot inject faults between nodes: use --real
+run-mode-needs-hook = the experiment's faults need a `{ $name }` command: add --on '{ $name }=COMMAND {"{"}node{"}"}'
+run-mode-hook-needs-batches = this power cut removes a given number of batches from each log: add --on '{ $name }=COMMAND {"{"}node{"}"} {"{"}batches{"}"}'
+run-mode-bad-hook = --on { $argument }: expected EVENT=COMMAND with EVENT one of { $events }
+run-mode-hook-failed = the hook `{ $command }` failed: { $status }
+run-mode-other-brokers = the experiment needs the broker ids [{ $wanted }], but the cluster has the ids [{ $found }]
+run-mode-other-feature = the experiment needs the feature { $feature }={ $wanted }, but on the cluster it is { $has }
+run-mode-other-value = the experiment needs { $key }={ $wanted }, but on broker { $node } it is { $value }
+run-mode-unknown-key = the experiment needs { $key }={ $wanted }, but on broker { $node } it is unknown
+run-mode-unset-key = the experiment needs { $key }={ $wanted }, but on broker { $node } it is not set
+
+## Why a run in real time has no result
+
+run-mode-interrupted = interrupted
+run-mode-unreachable = cannot reach a Kafka cluster at { $bootstrap }: { $error }
+run-mode-topics-not-ready = the topics were not ready within 60 s

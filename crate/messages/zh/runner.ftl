@@ -1,0 +1,27 @@
+runner-warm-up-failed = 预热失败：{ $exception }
+runner-transaction-open = 已经有进行中的事务，请先执行 db.commit 或 db.rollback。
+runner-no-transaction = 没有进行中的事务，请先执行 db.begin。
+runner-drain-idle = drain({ $topic })：{ $seconds } 秒内没有读到消息
+
+runner-stopped = 运行已停止，因为 { $because }。请确认每个循环都会结束，或缩小规模
+runner-too-many-bytes = 程序发送、打印或保存的数据超过了 1 GiB
+runner-too-many-statements = 程序执行的语句超过了 50,000,000 条
+
+run-mode-torn-write = 带 `bytes` 的断电故障只能在模拟器中运行：请去掉 --real 或 --bootstrap
+run-mode-needs-simulator = `{ $verb }` 故障只能在模拟器中运行：请去掉 --real 或 --bootstrap
+run-mode-needs-sigstop = 第 { $number } 个故障（{ $kind }）需要 Unix 信号 SIGSTOP，Windows 不支持：请去掉 --real，或在 WSL 中运行
+run-mode-slow-kill = 带 `dying_ms` 的 `kill`
+run-mode-between-nodes = --bootstrap 无法在节点之间注入故障：请改用 --real
+run-mode-needs-hook = 实验中的故障需要 `{ $name }` 命令：请加上 --on '{ $name }=COMMAND {"{"}node{"}"}'
+run-mode-hook-needs-batches = 这次断电要从每个日志中删除指定数量的批次：请加上 --on '{ $name }=COMMAND {"{"}node{"}"} {"{"}batches{"}"}'
+run-mode-bad-hook = --on { $argument }：格式应为 EVENT=COMMAND，其中 EVENT 是 { $events } 之一
+run-mode-hook-failed = 钩子命令 `{ $command }` 执行失败：{ $status }
+run-mode-other-brokers = 实验需要的 broker id 是 [{ $wanted }]，而集群中的是 [{ $found }]
+run-mode-other-feature = 实验需要特性 { $feature }={ $wanted }，而集群上的值是 { $has }
+run-mode-other-value = 实验需要 { $key }={ $wanted }，而 broker { $node } 上的值是 { $value }
+run-mode-unknown-key = 实验需要 { $key }={ $wanted }，而 broker { $node } 没有这个配置项
+run-mode-unset-key = 实验需要 { $key }={ $wanted }，而 broker { $node } 没有设置它
+
+run-mode-interrupted = 已中断
+run-mode-unreachable = 无法连接 { $bootstrap } 上的 Kafka 集群：{ $error }
+run-mode-topics-not-ready = topic 在 60 秒内没有就绪

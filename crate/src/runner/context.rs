@@ -1,0 +1,165 @@
+//! What a program can do while it runs: give orders to its clients, and record measures.
+
+use super::database::Database;
+use super::process::{Overrides, Process, Processes};
+use super::recorder::Recorder;
+use super::workers::WorkerPool;
+use super::{Order, client_name};
+use crate::experiment::{Client, Experiment};
+use crate::message::Message;
+use crate::node::{CallId, Command, ConsumerRecord, Duration, Exception, Instant};
+use crate::script::suffix::{ID_KEYS, Suffix};
+
+/// One program's access to the run, at one instant.
+pub(super) struct Context<'a> {
+    pub now: Instant,
+    pub experiment: &'a Experiment,
+    pub suffix: &'a Suffix,
+    pub recorder: &'a mut Recorder,
+    client: usize,
+    processes: &'a mut Processes,
+    out: &'a mut Vec<Order>,
+}
+
+impl<'a> Context<'a> {
+    pub fn new(
+        now: Instant,
+        client: usize,
+        experiment: &'a Experiment,
+        suffix: &'a Suffix,
+        recorder: &'a mut Recorder,
+        processes: &'a mut Processes,
+        out: &'a mut Vec<Order>,
+    ) -> Context<'a> {
+        Context { now, experiment, suffix, recorder, client, processes, out }
+    }
+
+    // --- clients ---
+
+    /// The program's own client, as the experiment declares it.
+    pub fn client(&self) -> &'a Client {
+        &self.experiment.clients[self.client]
+    }
+
+    /// The same with the settings of its last restart.
+    pub fn configured_client(&self) -> Client {
+        self.processes[self.client].configure(self.client())
+    }
+
+    /// The client that receives the program's sends.
+    pub fn producer_name(&self) -> &'a str {
+        client_name(self.experiment, self.processes.producer_of(self.client))
+    }
+
+    /// Gives a command to the client that implements it.
+    pub fn order(&mut self, command: Command) -> CallId {
+        self.processes.order(self.client_for(&command), command, self.out)
+    }
+
+    /// A further command of the current statement, which does not count as a new line.
+    pub fn follow_up(&mut self, command: Command) -> CallId {
+        self.processes.order_without_line(self.client_for(&command), command, self.out)
+    }
+
+    /// `None` unless the program has a producer beside its own client.
+    pub fn order_to_producer(&mut self, command: Command) -> Option<CallId> {
+        let producer = self.processes.producer_of(self.client);
+        (producer != self.client).then(|| self.processes.order(producer, command, self.out))
+    }
+
+    fn client_for(&self, command: &Command) -> usize {
+        let is_for_producer = matches!(command, Command::Send(_) | Command::Flush | Command::Transaction(_));
+        if is_for_producer { self.processes.producer_of(self.client) } else { self.client }
+    }
+
+    /// Kills the program's clients. Returns false if they are already down.
+    pub fn kill(&mut self) -> bool {
+        self.processes.kill(self.client, self.out)
+    }
+
+    /// Starts them again. The call completes when they have booted.
+    pub fn restart(&mut self, overrides: Overrides) -> CallId {
+        self.processes[self.client].set_overrides(overrides);
+        self.processes.start(self.client, self.out)
+    }
+
+    // --- progress ---
+
+    pub fn is_running(&self) -> bool {
+        self.processes[self.client].is_running()
+    }
+
+    /// Whether the program that drives another client has ended.
+    pub fn has_ended(&self, client: usize) -> bool {
+        self.processes.owner(client).is_none_or(Process::has_ended)
+    }
+
+    /// Later orders and failures belong to this line, from 0.
+    pub fn enter_line(&mut self, line: u32) {
+        self.processes[self.client].enter_line(line);
+    }
+
+    /// Ends the program normally.
+    pub fn exit(&mut self) {
+        self.processes[self.client].end();
+        self.recorder.program_ended(self.now, client_name(self.experiment, self.client));
+    }
+
+    /// Ends the program at its current line, and fails the run.
+    pub fn fail(&mut self, what: Message) {
+        let process = &mut self.processes[self.client];
+        process.abort();
+        self.recorder.fail(client_name(self.experiment, self.client), process.line(), what);
+    }
+
+    // --- effects ---
+
+    pub fn print(&mut self, text: String) {
+        self.recorder.print(self.now, text);
+    }
+
+    pub fn database(&mut self) -> Database<'_> {
+        Database::new(&mut self.processes[self.client].database, self.recorder)
+    }
+
+    pub fn workers(&mut self) -> &mut WorkerPool {
+        &mut self.processes[self.client].workers
+    }
+
+    pub fn finish_due_tasks(&mut self) {
+        self.processes[self.client].finish_due_tasks(self.now, self.recorder);
+    }
+
+    /// What the reader has added to the time for each record.
+    pub fn processing_time(&self) -> Duration {
+        self.processes[self.client].direct.processing_time()
+    }
+
+    /// Counts a record as processed, in the result named `list`.
+    pub fn add_processed(&mut self, list: &str, record: ConsumerRecord, delivery_count: i16) {
+        self.processes[self.client].add_processed(self.now, list, record, delivery_count, self.recorder);
+    }
+
+    pub fn without_suffix(&self, text: &str) -> String {
+        without_suffix(text, self.suffix, self.experiment)
+    }
+}
+
+/// Removes the run's suffix from the topics and ids in a client's text.
+pub(super) fn without_suffix(text: &str, suffix: &Suffix, experiment: &Experiment) -> String {
+    let mut text = text.to_string();
+    if !suffix.0.is_empty() && text.contains(&suffix.0) {
+        for id in ID_KEYS.iter().flat_map(|key| experiment.client_values(key)) {
+            text = text.replace(&suffix.id(id), id);
+        }
+        for topic in &experiment.topics {
+            text = text.replace(&suffix.topic(&topic.name), &topic.name);
+        }
+    }
+    text
+}
+
+/// `Class: message`, as Java prints it in every language.
+pub(super) fn exception_message(exception: &Exception, suffix: &Suffix, experiment: &Experiment) -> Message {
+    Message::verbatim(format!("{}: {}", exception.class, without_suffix(&exception.message, suffix, experiment)))
+}

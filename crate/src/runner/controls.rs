@@ -1,0 +1,239 @@
+//! The lab's interface for the reader's controls. It applies each to a client's [`DirectControl`], its process and its
+//! program.
+
+use std::sync::Arc;
+
+use super::direct::{Completion, DirectControl};
+use super::process::Process;
+use super::{Order, Programs, client_name};
+use crate::experiment::{ClientCommand, Experiment, Stream, Topic, TransactionControl};
+use crate::message::Message;
+use crate::node::{AdminCommand, CallId, Command, Duration, Instant, NewTopic, Reply};
+
+impl Programs {
+    fn direct(&self, client: usize) -> Option<&DirectControl> {
+        Some(&self.processes.get(client)?.direct)
+    }
+
+    // --- what the reader can do ---
+
+    pub(crate) fn is_down(&self, client: usize) -> bool {
+        self.processes.is_down(client)
+    }
+
+    /// Whether the client is running, and is not closed or about to be.
+    pub(crate) fn is_open(&self, client: usize) -> bool {
+        self.processes.is_open(client)
+    }
+
+    pub(crate) fn client_commands(&self, client: usize) -> Vec<ClientCommand> {
+        match self.direct(client) {
+            _ if self.is_open(client) => ClientCommand::ALL.to_vec(),
+            Some(direct) if !self.is_down(client) && !direct.is_closed() => {
+                vec![ClientCommand::Crash, ClientCommand::Restart]
+            }
+            _ => vec![ClientCommand::Restart],
+        }
+    }
+
+    pub(crate) fn is_in_transaction(&self, client: usize) -> bool {
+        self.direct(client).is_some_and(DirectControl::is_in_transaction)
+    }
+
+    pub(crate) fn is_transactional(&self, client: usize) -> bool {
+        self.direct(client).is_some_and(DirectControl::is_transactional)
+    }
+
+    /// Whether a program may still make calls on the client.
+    pub(crate) fn is_scripted(&self, client: usize) -> bool {
+        self.processes.owner(client).is_some_and(Process::may_call)
+    }
+
+    /// The reader's stream, or the program's.
+    pub(crate) fn stream_of(&self, client: usize) -> Option<Stream> {
+        self.direct(client)?.stream().cloned().or_else(|| self.outline(client).stream)
+    }
+
+    /// `None` if the client's program handles no records.
+    pub(crate) fn processing_time(&self, client: usize) -> Option<Duration> {
+        self.outline(client).handles_records.then_some(self.direct(client)?.processing_time())
+    }
+
+    /// The topics that the reader has asked for and the cluster has not created yet.
+    pub(crate) fn pending_topics(&self) -> Vec<&NewTopic> {
+        self.processes.iter().flat_map(|process| process.direct.pending_topics()).collect()
+    }
+
+    /// Why the n-th control failed after it was accepted.
+    pub(crate) fn action_error(&self, action: usize) -> Option<&Message> {
+        self.actions.error(action)
+    }
+
+    // --- acting on an existing client: each takes effect at the next `tick` ---
+
+    pub(crate) fn fail_action(&mut self, action: usize, error: Message) {
+        self.actions.fail(action, error);
+    }
+
+    /// Existing nodes, topics, clients and programs must keep their indices.
+    pub(crate) fn experiment_mut(&mut self) -> &mut Experiment {
+        Arc::make_mut(&mut self.experiment)
+    }
+
+    /// Starts the client that was appended to the experiment last.
+    pub(crate) fn start_new_client(&mut self, action: usize, out: &mut Vec<Order>) {
+        let index = self.programs.len();
+        let Some(client) = self.experiment.clients.get(index).cloned() else { return };
+        self.load(&client);
+        self.start(index, action, out);
+    }
+
+    /// Keeps a program in its loop after the loop's last statement was added or removed.
+    pub(crate) fn program_replaced(&mut self, client: usize) {
+        if let Some(program) = &mut self.programs[client] {
+            program.on_edited(&self.experiment);
+        }
+    }
+
+    pub(crate) fn enqueue(&mut self, client: usize, action: usize, command: Command) {
+        self.processes[client].direct.enqueue(action, command);
+    }
+
+    pub(crate) fn transact(&mut self, client: usize, action: usize, control: TransactionControl) {
+        self.processes[client].direct.transact(action, control);
+    }
+
+    pub(crate) fn set_stream(&mut self, now: Instant, client: usize, action: usize, stream: Stream) {
+        if self.outline(client).stream.is_some() {
+            self.stop_program(client);
+            self.recorder.program_ended(now, client_name(&self.experiment, client));
+        }
+        let streaming = (stream.per_second > 0).then(|| self.actions.start_stream(now, stream));
+        self.processes[client].direct.set_stream(action, streaming);
+    }
+
+    pub(crate) fn set_transactional(&mut self, client: usize, is_transactional: bool) {
+        self.processes[client].direct.set_transactional(is_transactional);
+    }
+
+    pub(crate) fn set_processing_time(&mut self, client: usize, time: Duration) {
+        self.processes[client].direct.set_processing_time(time);
+    }
+
+    /// A producer named by `use` is in the same process as its consumer, so a command affects both.
+    pub(crate) fn command_client(
+        &mut self,
+        client: usize,
+        action: usize,
+        command: ClientCommand,
+        out: &mut Vec<Order>,
+    ) {
+        let owner = self.owner_of(client);
+        match command {
+            ClientCommand::Close => self.processes[owner].direct.request_close(action),
+            ClientCommand::Crash => self.kill(owner, out),
+            ClientCommand::Restart => {
+                self.kill(owner, out);
+                self.start(owner, action, out);
+            }
+        }
+    }
+
+    fn stop_program(&mut self, client: usize) {
+        self.processes[client].end();
+        if let Some(program) = &mut self.programs[client] {
+            program.stop();
+        }
+    }
+
+    fn kill(&mut self, owner: usize, out: &mut Vec<Order>) {
+        self.stop_program(owner);
+        if self.processes.kill(owner, out)
+            && let Some(program) = &mut self.programs[owner]
+        {
+            program.on_killed();
+        }
+    }
+
+    fn start(&mut self, owner: usize, action: usize, out: &mut Vec<Order>) {
+        let client = &self.experiment.clients[owner];
+        let reruns = client.kind.is_consumer() || !self.measures().ended.contains_key(&client.name);
+        self.processes.start(owner, out);
+        self.processes[owner].direct.set_started_by(action);
+        self.processes[owner].begin_after_boot(reruns && self.programs[owner].is_some());
+    }
+
+    // --- running ---
+
+    pub(super) fn run_controls(&mut self, now: Instant, out: &mut Vec<Order>) {
+        for client in 0..self.programs.len() {
+            self.close_if_due(client);
+            self.exit_if_failed(client, out);
+        }
+        self.processes.make_direct_calls(now, out);
+    }
+
+    /// Stops the program and closes its clients, if the reader has asked for that and no call is in progress.
+    pub(super) fn close_if_due(&mut self, client: usize) -> bool {
+        let process = &self.processes[client];
+        if !process.direct.is_close_requested() {
+            return false;
+        }
+        let position = self.position(client);
+        let is_between_calls = process.has_ended() || (process.is_running() && !position.is_in_call);
+        let is_due = is_between_calls && !position.is_in_iteration;
+        if is_due {
+            self.stop_program(client);
+            self.processes.close(client);
+        }
+        is_due
+    }
+
+    /// An exception that leaves an endless loop ends the process, as it would end `main`.
+    fn exit_if_failed(&mut self, client: usize, out: &mut Vec<Order>) {
+        let process = &self.processes[client];
+        if process.has_ended() && self.position(client).is_endless {
+            if let (Some(action), Some(error)) = (process.direct.started_by(), self.recorder.failure_messages().last())
+            {
+                self.actions.fail(action, error.clone());
+            }
+            self.kill(client, out);
+        }
+    }
+
+    pub(super) fn complete_direct_call(&mut self, client: usize, call: CallId, reply: &Reply) {
+        let Some(process) = self.processes.get_mut(client) else { return };
+        match process.direct.reply(call, reply) {
+            Some(Completion::Booted) => process.on_booted(),
+            Some(Completion::Admin(command)) => self.declare_topics(command),
+            Some(Completion::Failed { action, exception }) => {
+                let causes = exception.chain().map(Message::verbatim).collect();
+                self.actions.fail(action, Message::joined(causes, " Caused by: "));
+            }
+            None => {}
+        }
+    }
+
+    /// Adds the topics and partitions that the cluster has created to the experiment.
+    fn declare_topics(&mut self, command: AdminCommand) {
+        match command {
+            AdminCommand::CreateTopics { topics } => {
+                for NewTopic { name, partitions, replication_factor, assignment, configs } in topics {
+                    let config = configs.into_iter().collect();
+                    let topic = Topic { name, partitions, replication_factor, assignment, config };
+                    let declared = &mut self.experiment_mut().topics;
+                    match declared.iter_mut().find(|deleted| deleted.name == topic.name) {
+                        Some(deleted) => *deleted = topic,
+                        None => declared.push(topic),
+                    }
+                }
+            }
+            AdminCommand::CreatePartitions { topic, total } => {
+                if let Some(topic) = self.experiment_mut().topics.iter_mut().find(|known| known.name == topic) {
+                    topic.partitions = total;
+                }
+            }
+            _ => {}
+        }
+    }
+}

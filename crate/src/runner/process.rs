@@ -1,0 +1,250 @@
+//! The application process around each client: whether it is up, and which client receives a command.
+//!
+//! A producer named by `use` belongs to the process of its consumer, which is its owner. Every order passes through
+//! [`Processes`], and an owner numbers the calls of both clients.
+
+use std::ops::{Deref, DerefMut};
+
+use super::database::Connection;
+use super::direct::DirectControl;
+use super::processed::Processed;
+use super::recorder::Recorder;
+use super::workers::{Task, WorkerPool};
+use super::{Order, ProcessedRecord};
+use crate::experiment::Client;
+use crate::node::{CallId, Command, ConsumerRecord, Duration, Instant};
+use crate::ordered::BTreeMap;
+
+/// `close` has no timeout, like KafkaProducer.close().
+pub(super) const CLOSE: Command = Command::Close { timeout: Duration(u64::MAX) };
+
+/// Settings that replace a client's own. A key without a value is removed.
+pub(super) type Overrides = BTreeMap<String, Option<String>>;
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Process {
+    pub database: Connection,
+    pub workers: WorkerPool,
+    pub processed: Processed,
+    pub direct: DirectControl,
+    phase: Phase,
+    line: Option<u32>,
+    /// The client named by `use`.
+    producer: Option<usize>,
+    overrides: Overrides,
+    is_down: bool,
+    restarts: u32,
+    calls: u64,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+enum Phase {
+    #[default]
+    NotBegun,
+    /// The reader has started the client, and it has not booted.
+    Starting {
+        runs_program: bool,
+    },
+    Running,
+    Ended,
+}
+
+impl Process {
+    pub fn line(&self) -> Option<u32> {
+        self.line
+    }
+
+    pub fn enter_line(&mut self, line: u32) {
+        self.line = Some(line);
+    }
+
+    pub fn is_running(&self) -> bool {
+        self.phase == Phase::Running
+    }
+
+    pub fn has_ended(&self) -> bool {
+        self.phase == Phase::Ended
+    }
+
+    /// Whether its program may still make calls.
+    pub fn may_call(&self) -> bool {
+        !matches!(self.phase, Phase::Ended | Phase::Starting { runs_program: false })
+    }
+
+    pub fn begin(&mut self, runs_program: bool) {
+        self.phase = if runs_program { Phase::Running } else { Phase::Ended };
+    }
+
+    pub fn begin_after_boot(&mut self, runs_program: bool) {
+        self.phase = Phase::Starting { runs_program };
+    }
+
+    pub fn on_booted(&mut self) {
+        if let Phase::Starting { runs_program } = self.phase {
+            self.begin(runs_program);
+        }
+    }
+
+    pub fn end(&mut self) {
+        (self.phase, self.line) = (Phase::Ended, None);
+    }
+
+    /// As [`Process::end`], but keeps the line, which shows where it failed.
+    pub fn abort(&mut self) {
+        self.phase = Phase::Ended;
+    }
+
+    pub fn set_overrides(&mut self, overrides: Overrides) {
+        self.overrides = overrides;
+    }
+
+    pub fn configure(&self, client: &Client) -> Client {
+        client.with_overrides(&self.overrides)
+    }
+
+    pub fn finish_due_tasks(&mut self, now: Instant, recorder: &mut Recorder) {
+        while let Some(Task { record, delivery_count, list }) = self.workers.take_finished(now) {
+            self.add_processed(now, &list, record, delivery_count, recorder);
+        }
+    }
+
+    pub fn add_processed(
+        &mut self,
+        now: Instant,
+        list: &str,
+        record: ConsumerRecord,
+        delivery_count: i16,
+        recorder: &mut Recorder,
+    ) {
+        recorder.add_processed(list, &record, delivery_count);
+        let ConsumerRecord { partition, offset, key, value, .. } = record;
+        let (at, run) = (recorder.since_begin(now), self.restarts);
+        self.processed.push(ProcessedRecord { list: list.into(), partition, offset, key, value, at, run });
+    }
+}
+
+/// Parallel to the experiment's clients.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Processes(Vec<Process>);
+
+impl Deref for Processes {
+    type Target = [Process];
+
+    fn deref(&self) -> &[Process] {
+        &self.0
+    }
+}
+
+impl DerefMut for Processes {
+    fn deref_mut(&mut self) -> &mut [Process] {
+        &mut self.0
+    }
+}
+
+impl Processes {
+    pub fn add(&mut self, client: &Client, producer: Option<usize>) {
+        let mut process = Process { producer, ..Process::default() };
+        process.direct.set_transactional(client.config.contains_key("transactional.id"));
+        self.0.push(process);
+    }
+
+    pub fn owner_of(&self, client: usize) -> usize {
+        self.iter().position(|process| process.producer == Some(client)).unwrap_or(client)
+    }
+
+    pub fn owner(&self, client: usize) -> Option<&Process> {
+        self.get(self.owner_of(client))
+    }
+
+    /// The client that receives a program's sends.
+    pub fn producer_of(&self, client: usize) -> usize {
+        self.get(client).and_then(|process| process.producer).unwrap_or(client)
+    }
+
+    pub fn is_down(&self, client: usize) -> bool {
+        self.owner(client).is_none_or(|owner| owner.is_down)
+    }
+
+    /// Whether the client is running, and is not closed or about to be.
+    pub fn is_open(&self, client: usize) -> bool {
+        self.owner(client).is_some_and(|owner| !owner.is_down && !owner.direct.is_close_requested())
+            && !self[client].direct.will_be_closed()
+    }
+
+    /// An order of the line that the client's owner is at.
+    pub fn order(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
+        self.push_order(client, command, self.owner(client).and_then(Process::line), out)
+    }
+
+    pub fn order_without_line(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
+        self.push_order(client, command, None, out)
+    }
+
+    fn push_order(&mut self, client: usize, command: Command, line: Option<u32>, out: &mut Vec<Order>) -> CallId {
+        let owner = self.owner_of(client);
+        self[owner].calls += 1;
+        let call = CallId(self[owner].calls);
+        self[client].direct.observe(call, &command);
+        out.push(Order { client, call, command, line });
+        call
+    }
+
+    /// Gives a command to each of an owner's clients, and returns the last call.
+    fn order_all(&mut self, owner: usize, command: Command, out: &mut Vec<Order>) -> CallId {
+        let producer = self.producer_of(owner);
+        if producer != owner {
+            self.order(producer, command.clone(), out);
+        }
+        self.order(owner, command, out)
+    }
+
+    /// Returns false if the process is already down.
+    pub fn kill(&mut self, owner: usize, out: &mut Vec<Order>) -> bool {
+        let Some(process) = self.get_mut(owner).filter(|process| !process.is_down) else { return false };
+        process.is_down = true;
+        process.workers.abort();
+        process.database = Connection::default();
+        self.order_all(owner, Command::Crash, out);
+        true
+    }
+
+    /// Boots the clients of a new or killed process.
+    pub fn start(&mut self, owner: usize, out: &mut Vec<Order>) -> CallId {
+        if std::mem::take(&mut self[owner].is_down) {
+            self[owner].restarts += 1;
+        }
+        self.order_all(owner, Command::Restart, out)
+    }
+
+    /// Queues the close that the reader has requested, for the producer first.
+    pub fn close(&mut self, owner: usize) {
+        let Some(action) = self[owner].direct.take_close_request() else { return };
+        let producer = self.producer_of(owner);
+        if producer != owner {
+            self[producer].direct.enqueue(action, CLOSE);
+        }
+        self[owner].direct.enqueue(action, CLOSE);
+    }
+
+    /// Makes the reader's next call on every client that is not in one.
+    pub fn make_direct_calls(&mut self, now: Instant, out: &mut Vec<Order>) {
+        for client in 0..self.len() {
+            let is_streamed =
+                self.stream_timeout(client).is_some_and(|at| at <= now) && self[client].direct.queue_record(now);
+            if let Some(command) = self[client].direct.next_command() {
+                let call = self.order_without_line(client, command, out);
+                self[client].direct.on_called(call, is_streamed);
+            }
+        }
+    }
+
+    /// When the next record of a stream is due, or a worker finishes a task.
+    pub fn next_timeout(&self) -> Option<Instant> {
+        let streams = (0..self.len()).filter_map(|client| self.stream_timeout(client));
+        streams.chain(self.iter().filter_map(|process| process.workers.next_finish())).min()
+    }
+
+    fn stream_timeout(&self, client: usize) -> Option<Instant> {
+        self[client].direct.stream_timeout().filter(|_| self.is_open(client))
+    }
+}

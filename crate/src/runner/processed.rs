@@ -1,0 +1,86 @@
+//! The records that a program has processed, and the result that counts them.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use super::limits::surplus;
+use crate::experiment::{ClientKind, Experiment};
+use crate::node::{ConsumerRecord, Duration, TopicPartition};
+use crate::script::expression::Value;
+use crate::script::{Field, QueryResult};
+
+/// A record that a program has processed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ProcessedRecord {
+    /// The name after `handle as`, or `handled`.
+    pub list: String,
+    pub partition: TopicPartition,
+    pub offset: i64,
+    pub key: Option<Bytes>,
+    pub value: Option<Bytes>,
+    /// Time since t = 0.
+    pub at: Duration,
+    /// How often the program had restarted by then.
+    pub run: u32,
+}
+
+/// One program's records, in order, across restarts.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Processed {
+    recent: Arc<Vec<ProcessedRecord>>,
+    /// How many have been dropped from the front.
+    forgotten: usize,
+}
+
+impl Processed {
+    pub fn recent(&self) -> &[ProcessedRecord] {
+        &self.recent
+    }
+
+    pub fn count(&self) -> usize {
+        self.forgotten + self.recent.len()
+    }
+
+    pub fn push(&mut self, record: ProcessedRecord) {
+        Arc::make_mut(&mut self.recent).push(record);
+    }
+
+    pub fn forget_old(&mut self) {
+        let old = surplus(self.recent.len());
+        if old > 0 {
+            self.recent = Arc::new(self.recent[old..].to_vec());
+            self.forgotten += old;
+        }
+    }
+}
+
+/// The result of `handle` before the first record.
+pub(super) fn no_records(experiment: &Experiment) -> QueryResult {
+    let mut result = vec![
+        (Field::Count, Value::Int(0)),
+        (Field::Offsets, Value::List(Vec::new())),
+        (Field::Partitions, Value::List(Vec::new())),
+        (Field::Values, Value::Texts(Vec::new())),
+    ];
+    if experiment.clients.iter().any(|client| client.kind == ClientKind::ShareConsumer) {
+        result.push((Field::DeliveryCounts, Value::List(Vec::new())));
+    }
+    result
+}
+
+pub(super) fn add_record(result: &mut QueryResult, record: &ConsumerRecord, delivery_count: i16) {
+    for field in result {
+        match field {
+            (Field::Count, Value::Int(count)) => *count += 1,
+            (Field::Offsets, Value::List(offsets)) => offsets.push(record.offset),
+            (Field::Partitions, Value::List(partitions)) => partitions.push(record.partition.partition.into()),
+            (Field::DeliveryCounts, Value::List(counts)) => counts.push(delivery_count.into()),
+            (Field::Values, Value::Texts(values)) => {
+                values.push(String::from_utf8_lossy(record.value.as_deref().unwrap_or(b"null")).into_owned());
+            }
+            _ => {}
+        }
+    }
+}

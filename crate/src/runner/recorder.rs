@@ -1,0 +1,284 @@
+//! Fills a run's [`Measures`], and keeps the indexes and totals that are derived from them.
+
+use std::sync::Arc;
+
+use super::limits::{ITEM_BYTES, LINE_BYTES, surplus};
+use super::processed::{add_record, no_records};
+use super::tally::Tally;
+use crate::experiment::Experiment;
+use crate::message::Message;
+use crate::node::{ConsumerRecord, Duration, Instant, RawResponse};
+use crate::ordered::BTreeMap;
+use crate::script::expression::{Expr, Function, Texts, Value};
+use crate::script::identity::identifying_value;
+use crate::script::suffix::Suffix;
+use crate::script::{Acked, Drained, Failure, Measures, Outcome, QueryKind, QueryResult, Question, Sent, Thrown};
+
+/// Send ids by topic and value.
+type SendIds = BTreeMap<Arc<str>, BTreeMap<Arc<str>, usize>>;
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Recorder {
+    /// Every change increases `revision`.
+    measures: Measures,
+    revision: u64,
+    begun: Option<Instant>,
+    /// Parallel to [`Measures::printed`].
+    printed_at: Vec<Duration>,
+    /// Parallel to [`Measures::failures`].
+    failure_messages: Vec<Message>,
+    /// The lists that have lost their oldest items.
+    shortened: Vec<Expr>,
+    send_ids: Arc<SendIds>,
+    tally: Tally,
+    /// What the programs have sent, printed or kept.
+    bytes: u64,
+}
+
+impl Recorder {
+    /// Every name that the experiment declares has a value from the start.
+    pub fn new(experiment: &Experiment) -> Recorder {
+        let mut recorder = Recorder::default();
+        record_lists(experiment).for_each(|list| recorder.declare_list(list, experiment));
+        let measures = recorder.edit();
+        for program in &experiment.programs {
+            measures.counters.extend(program.counters.iter().map(|counter| (counter.clone(), 0)));
+            measures.answers.extend(program.answers.iter().map(|answer| (answer.clone(), Vec::new())));
+            measures.tables.extend(program.tables.iter().map(|table| (table.clone(), Vec::new())));
+        }
+        recorder
+    }
+
+    pub fn measures(&self) -> &Measures {
+        &self.measures
+    }
+
+    fn edit(&mut self) -> &mut Measures {
+        self.revision += 1;
+        &mut self.measures
+    }
+
+    /// While it stays the same, so does the value of every expression.
+    pub fn revision(&self) -> u64 {
+        self.revision
+    }
+
+    /// `record` is a program's current record with its delivery count.
+    pub fn holds(&self, condition: &Expr, record: Option<(&ConsumerRecord, i16)>) -> bool {
+        self.tally.holds(condition, &self.measures, record)
+    }
+
+    // --- times ---
+
+    pub fn begin(&mut self, now: Instant) {
+        self.begun = Some(now);
+    }
+
+    pub fn begun(&self) -> Option<Instant> {
+        self.begun
+    }
+
+    pub fn since_begin(&self, now: Instant) -> Duration {
+        self.begun.map_or(Duration::ZERO, |begun| now.since(begun))
+    }
+
+    pub fn node_stopped(&mut self, now: Instant, node: i32) {
+        if let Some(begun) = self.begun {
+            self.edit().dead_at.entry(node).or_insert(now.since(begun));
+        }
+    }
+
+    pub fn node_serving(&mut self, now: Instant, node: i32) {
+        if self.measures.dead_at.contains_key(&node) {
+            let at = self.since_begin(now);
+            self.edit().serving_at.entry(node).or_insert(at);
+        }
+    }
+
+    /// Returns false before t = 0, and if the fault had begun before.
+    pub fn fault_began(&mut self, now: Instant, index: usize) -> bool {
+        let Some(begun) = self.begun.filter(|_| !self.measures.fault_at.contains_key(&index)) else { return false };
+        self.edit().fault_at.insert(index, now.since(begun));
+        true
+    }
+
+    pub fn reach(&mut self, now: Instant, label: &str) {
+        let at = self.since_begin(now);
+        self.edit().reached.entry(label.to_string()).or_insert(at);
+    }
+
+    pub fn program_ended(&mut self, now: Instant, client: &str) {
+        let at = self.since_begin(now);
+        self.edit().ended.insert(client.to_string(), at);
+    }
+
+    // --- output and failures ---
+
+    pub fn print(&mut self, now: Instant, text: String) {
+        self.add_bytes(LINE_BYTES + text.len());
+        self.printed_at.push(self.since_begin(now));
+        self.edit().printed.push(text.into());
+    }
+
+    pub fn output(&self) -> impl ExactSizeIterator<Item = (Duration, &str)> {
+        self.printed_at.iter().zip(&self.measures.printed).map(|(at, text)| (*at, &**text))
+    }
+
+    pub fn fail(&mut self, client: &str, line: Option<u32>, what: Message) {
+        self.edit().failures.push(Failure { client: client.to_string(), line, what: what.to_string() });
+        self.failure_messages.push(what);
+    }
+
+    pub fn failure_messages(&self) -> &[Message] {
+        &self.failure_messages
+    }
+
+    // --- records ---
+
+    /// Returns the send's id. `value` is its [`identifying_value`].
+    pub fn add_send(&mut self, now: Instant, client: &str, topic: &str, value: String) -> usize {
+        let (id, sent_at) = (self.measures.sends.len(), self.since_begin(now));
+        self.add_bytes(ITEM_BYTES + value.len());
+        let (topic, value): (Arc<str>, Arc<str>) = (topic.into(), value.into());
+        let sent_to = Arc::make_mut(&mut self.send_ids).entry(topic.clone()).or_default();
+        sent_to.entry(value.clone()).or_insert(id);
+        self.tally.sent(client, id);
+        let client = client.into();
+        self.edit().sends.push(Sent { client, topic, value, sent_at, returned_at: None, threw: false, outcome: None });
+        id
+    }
+
+    pub fn send_returned(&mut self, now: Instant, id: usize) {
+        let at = self.since_begin(now);
+        self.edit().sends[id].returned_at = Some(at);
+    }
+
+    pub fn complete_send(&mut self, now: Instant, id: usize, result: Result<Acked, Thrown>, threw: bool) {
+        let at = self.since_begin(now);
+        let sent = &mut self.edit().sends[id];
+        (sent.threw, sent.outcome) = (threw, Some(Outcome { at, result }));
+        self.tally.completed(&self.measures.sends[id]);
+    }
+
+    /// The id of the first send with this record's topic and value.
+    pub fn id_of(&self, record: &ConsumerRecord, suffix: &Suffix) -> Option<i64> {
+        let value = identifying_value("", record.key.as_deref(), record.value.as_deref());
+        i64::try_from(*self.send_ids.get(suffix.strip(&record.partition.topic))?.get(value.as_str())?).ok()
+    }
+
+    pub fn add_polled(&mut self, records: &[ConsumerRecord], suffix: &Suffix) {
+        let ids: Vec<i64> = records.iter().filter_map(|record| self.id_of(record, suffix)).collect();
+        self.add_bytes(size_of_val(&ids[..]));
+        if !ids.is_empty() {
+            self.edit().polled.extend(ids);
+        }
+    }
+
+    pub fn add_drained(&mut self, read: Drained) {
+        let drained = self.edit().drained.get_or_insert_default();
+        drained.ids.extend(read.ids);
+        drained.strangers += read.strangers;
+        drained.batches.extend(read.batches);
+    }
+
+    /// Creates a result that counts processed records, unless it exists.
+    pub fn declare_list(&mut self, list: &str, experiment: &Experiment) {
+        if !self.measures.kept.contains_key(list) {
+            self.keep(list, no_records(experiment));
+        }
+    }
+
+    pub fn add_processed(&mut self, list: &str, record: &ConsumerRecord, delivery_count: i16) {
+        self.add_bytes_of(record);
+        if let Some(result) = self.edit().kept.get_mut(list) {
+            add_record(result, record, delivery_count);
+        }
+    }
+
+    // --- named results ---
+
+    pub fn increment(&mut self, counter: &str) {
+        if let Some(count) = self.edit().counters.get_mut(counter) {
+            *count += 1;
+        }
+    }
+
+    pub fn keep(&mut self, name: &str, result: QueryResult) {
+        self.edit().kept.insert(name.to_string(), result);
+    }
+
+    /// Replaces the latest result of a query in a condition. A query that failed has none.
+    pub fn set_asked(&mut self, question: &Question, result: Option<QueryResult>) {
+        match result {
+            Some(result) => self.edit().asked.insert(question.clone(), result),
+            None => self.edit().asked.remove(question),
+        };
+    }
+
+    pub fn add_raw_response(&mut self, name: &str, response: RawResponse) {
+        self.edit().answers.entry(name.to_string()).or_default().push(response);
+    }
+
+    pub fn table_mut(&mut self, table: String) -> &mut Vec<(String, String)> {
+        self.edit().tables.entry(table).or_default()
+    }
+
+    // --- memory ---
+
+    pub fn bytes(&self) -> u64 {
+        self.bytes
+    }
+
+    pub fn add_bytes(&mut self, bytes: usize) {
+        self.bytes += bytes as u64;
+    }
+
+    pub fn add_bytes_of(&mut self, record: &ConsumerRecord) {
+        self.add_bytes(ITEM_BYTES + record.key.iter().chain(&record.value).map(|bytes| bytes.len()).sum::<usize>());
+    }
+
+    pub fn clone_bytes(&self) -> usize {
+        let measures = &self.measures;
+        let rows: usize = measures.tables.values().map(Vec::len).sum();
+        ITEM_BYTES * (measures.sends.len() + rows) + 24 * (measures.printed.len() + measures.polled.len())
+    }
+
+    /// Drops the oldest processed records and printed lines.
+    pub fn forget_old(&mut self, experiment: &Experiment) {
+        let mut shortened = Vec::new();
+        for name in record_lists(experiment) {
+            for (field, value) in self.measures.kept.get_mut(name).into_iter().flatten() {
+                let old = match value {
+                    Value::List(items) => items.drain(..surplus(items.len())).len(),
+                    Value::Texts(items) => items.drain(..surplus(items.len())).len(),
+                    _ => 0,
+                };
+                if old > 0 {
+                    self.revision += 1;
+                    shortened.push(Expr::Kept(name.clone(), *field));
+                }
+            }
+        }
+        let old = surplus(self.printed_at.len());
+        if old > 0 {
+            self.printed_at.drain(..old);
+            self.edit().printed.drain(..old);
+            shortened.push(Expr::Texts(Texts::Printed));
+        }
+        shortened.retain(|list| !self.shortened.contains(list));
+        self.shortened.append(&mut shortened);
+    }
+
+    pub fn lacks_items_for(&self, expr: &Expr) -> bool {
+        match expr {
+            Expr::Call(Function::Last, list) if list.iter().all(|list| self.shortened.contains(list)) => false,
+            _ => self.shortened.contains(expr) || expr.children().into_iter().any(|child| self.lacks_items_for(child)),
+        }
+    }
+}
+
+/// The names of the results that count processed records.
+fn record_lists(experiment: &Experiment) -> impl Iterator<Item = &String> {
+    let results = experiment.programs.iter().flat_map(|program| &program.kept);
+    results.filter(|(_, kind)| *kind == QueryKind::Records).map(|(name, _)| name)
+}

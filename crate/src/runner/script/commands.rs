@@ -1,0 +1,85 @@
+//! Turns the arguments of statements into commands for a client.
+
+use bytes::Bytes;
+
+use super::Source;
+use super::callbacks::InFlight;
+use super::scope::Scope;
+use crate::node::{
+    AdminCommand, CallId, Command, ConfigResource, ProducerRecord, RawField, RawProduce, SeekTo, TopicPartition,
+};
+use crate::runner::context::Context;
+use crate::runner::limits::ITEM_BYTES;
+use crate::script::identity::identifying_value;
+use crate::script::program::plugins::prefix_of;
+use crate::script::program::{Datum, Number, RawSend, SendRecord, StartAt};
+use crate::script::suffix::Suffix;
+
+pub(super) fn send(send: &SendRecord, source: &Source, scope: &Scope, cx: &mut Context<'_>) -> InFlight {
+    let at = scope.cursor.location();
+    let bytes = |datum: &Option<Datum>| datum.as_ref().map(|datum| Bytes::from(datum.padded(scope.fill(&datum.text))));
+    let record = ProducerRecord {
+        topic: cx.suffix.topic(&send.topic),
+        partition: send.partition,
+        timestamp: send.timestamp.map(|timestamp| match send.timestamp_counts {
+            true => timestamp.saturating_add_unsigned(at.iteration),
+            false => timestamp,
+        }),
+        key: bytes(&send.key),
+        value: bytes(&send.value),
+        headers: send.headers.iter().map(|(name, value)| (name.clone(), bytes(value))).collect(),
+    };
+    let parts = [&record.key, &record.value].into_iter().chain(record.headers.iter().map(|(_, value)| value));
+    let size: usize = parts.flatten().map(Bytes::len).sum();
+    let topic = cx.experiment.topics.iter().find(|topic| topic.name == send.topic);
+    let replicas = topic.map_or(1, |topic| usize::from(topic.replication_factor.unsigned_abs()));
+    cx.recorder.add_bytes(size.saturating_mul(replicas).saturating_add(ITEM_BYTES));
+    // The sends in `repeat forever` would make the measures grow without limit.
+    let send_id = scope.cursor.endless_head().is_none().then(|| {
+        // A consumer will read the value with the interceptors' prefixes.
+        let value = identifying_value(&prefix_of(&source.interceptors), record.key.as_deref(), record.value.as_deref());
+        let producer = cx.producer_name();
+        cx.recorder.add_send(cx.now, producer, &send.topic, value)
+    });
+    InFlight { call: cx.order(Command::Send(record)), at, send_id }
+}
+
+pub(super) fn produce_raw(raw: &RawSend, scope: &Scope, cx: &mut Context<'_>) -> CallId {
+    let iteration = i64::try_from(scope.cursor.location().iteration).unwrap_or(0);
+    let topic = cx.suffix.topic(raw.instead.as_ref().unwrap_or(&raw.topic));
+    let partition = TopicPartition { topic, partition: raw.partition };
+    let number = |number: &Number| match number {
+        Number::Is(value) => *value,
+        Number::Turn => iteration,
+    };
+    let fields = raw.fields.iter().map(|(field, value)| (*field, number(value))).collect();
+    let size = raw.fields.iter().find(|(field, _)| *field == RawField::Size).map_or(0, |(_, size)| number(size));
+    cx.recorder.add_bytes(ITEM_BYTES + usize::try_from(size).unwrap_or(0));
+    cx.order(Command::ProduceRaw(RawProduce { partition, fields }))
+}
+
+/// Adds the run's suffix to the command's topics and groups.
+pub(super) fn with_suffix(mut command: AdminCommand, suffix: &Suffix) -> AdminCommand {
+    match &mut command {
+        AdminCommand::CreateTopics { topics } => {
+            topics.iter_mut().for_each(|topic| topic.name = suffix.topic(&topic.name));
+        }
+        AdminCommand::DeleteTopics { topics } => topics.iter_mut().for_each(|topic| *topic = suffix.topic(topic)),
+        AdminCommand::AlterConfigs { resource: ConfigResource::Topic(topic), .. }
+        | AdminCommand::CreatePartitions { topic, .. } => *topic = suffix.topic(topic),
+        AdminCommand::AlterConfigs { resource: ConfigResource::Group(id), .. } => *id = suffix.id(id),
+        AdminCommand::ElectLeaders { partition, .. }
+        | AdminCommand::DeleteRecords { partition, .. }
+        | AdminCommand::Reassign { partition, .. } => partition.topic = suffix.topic(&partition.topic),
+        _ => {}
+    }
+    command
+}
+
+pub(super) fn seek_to(start: StartAt) -> SeekTo {
+    match start {
+        StartAt::Beginning => SeekTo::Beginning,
+        StartAt::End => SeekTo::End,
+        StartAt::Offset(offset) => SeekTo::Offset(offset),
+    }
+}

@@ -1,0 +1,114 @@
+//! The client calls of consumer and transaction statements.
+
+use super::Source;
+use super::callbacks::handles;
+use super::calls::{Calls, Interrupt, call};
+use super::scope::Scope;
+use crate::node::{Command, SeekTo, SubscribeTo, TopicPartition, TransactionCommand};
+use crate::ordered::BTreeMap;
+use crate::runner::context::Context;
+use crate::script::program::{ConsumerCall, Offsets, On, POLL_UNTIL_TIMEOUT, PollGoal, TransactionCall};
+
+pub(super) fn consumer_calls(
+    statement: &ConsumerCall,
+    source: &Source,
+    scope: &Scope,
+    cx: &Context<'_>,
+    calls: &mut Calls<'_>,
+) -> Result<(), Interrupt> {
+    let subscribe = |to| {
+        let listener = On::REBALANCE.iter().any(|on| handles(source, scope.cursor.location(), *on));
+        Command::Subscribe { to, listener }
+    };
+    let explicit = |offsets: &Offsets| (*offsets != Offsets::Polled).then(|| offsets_to_commit(offsets, scope, cx));
+    let command = match statement {
+        ConsumerCall::Subscribe(topics) => {
+            subscribe(SubscribeTo::Topics(topics.iter().map(|topic| cx.suffix.topic(topic)).collect()))
+        }
+        ConsumerCall::SubscribePattern(pattern) => subscribe(SubscribeTo::Pattern(cx.suffix.pattern(pattern))),
+        ConsumerCall::Unsubscribe => Command::Unsubscribe,
+        ConsumerCall::CommitSync(offsets) => Command::CommitSync { offsets: explicit(offsets) },
+        ConsumerCall::CommitAsync(offsets) => Command::CommitAsync { offsets: explicit(offsets) },
+        ConsumerCall::SeekToTimestamp { partition, timestamp } => {
+            let partition = cx.suffix.partition(partition);
+            let timestamps = vec![(partition.clone(), *timestamp)];
+            let found = call!(calls, Command::OffsetsForTimes { timestamps } => Offsets);
+            Command::Seek { partition, to: found.first().map_or(SeekTo::End, |(_, offset)| SeekTo::Offset(*offset)) }
+        }
+        ConsumerCall::Acknowledge(kind) => {
+            let Some(record) = scope.current_record() else { return Ok(()) };
+            let partition = cx.suffix.partition(&record.partition);
+            Command::Acknowledge { partition, offset: record.offset, kind: *kind }
+        }
+        ConsumerCall::SeekToCommitted => return seek_to_committed(calls),
+        ConsumerCall::PollUntil(goal) => return poll_until(goal, scope, cx, calls),
+    };
+    calls.call(command).map(|_| ())
+}
+
+fn poll_until(goal: &PollGoal, scope: &Scope, cx: &Context<'_>, calls: &mut Calls<'_>) -> Result<(), Interrupt> {
+    calls.call(Command::Poll { timeout: POLL_UNTIL_TIMEOUT })?;
+    let is_done = match goal {
+        PollGoal::Records(count) => scope.records().len() as u64 >= *count,
+        PollGoal::Assigned => !call!(calls, Command::Assignment => Assignment).is_empty(),
+        PollGoal::CaughtUp => is_caught_up(calls)?,
+        PollGoal::Condition(condition) => scope.holds(condition, cx),
+    };
+    if is_done { Ok(()) } else { Err(Interrupt::Repeat) }
+}
+
+pub(super) fn transaction_calls(
+    statement: &TransactionCall,
+    scope: &Scope,
+    cx: &Context<'_>,
+    calls: &mut Calls<'_>,
+) -> Result<(), Interrupt> {
+    let command = match statement {
+        TransactionCall::Init => TransactionCommand::Init,
+        TransactionCall::Begin => TransactionCommand::Begin,
+        TransactionCall::SendOffsets(offsets) => {
+            let group = call!(calls, Command::GroupMetadata => GroupMetadata).clone();
+            TransactionCommand::SendOffsets { offsets: offsets_to_commit(offsets, scope, cx), group }
+        }
+        TransactionCall::Commit => TransactionCommand::Commit,
+        TransactionCall::Abort => TransactionCommand::Abort,
+    };
+    calls.call(Command::Transaction(command)).map(|_| ())
+}
+
+fn offsets_to_commit(offsets: &Offsets, scope: &Scope, cx: &Context<'_>) -> Vec<(TopicPartition, i64)> {
+    let records = match offsets {
+        Offsets::Explicit(partition, offset) => return vec![(cx.suffix.partition(partition), *offset)],
+        Offsets::Polled => scope.records(),
+        Offsets::Record => scope.current_record().map_or(&[][..], std::slice::from_ref),
+    };
+    let mut next = BTreeMap::new();
+    for record in records {
+        next.insert(&record.partition, record.offset.saturating_add(1));
+    }
+    next.iter().map(|(partition, offset)| (cx.suffix.partition(partition), *offset)).collect()
+}
+
+fn is_caught_up(calls: &mut Calls<'_>) -> Result<bool, Interrupt> {
+    let partitions = call!(calls, Command::Assignment => Assignment).clone();
+    if partitions.is_empty() {
+        return Ok(false);
+    }
+    for (partition, end) in call!(calls, Command::EndOffsets { partitions } => Offsets) {
+        if call!(calls, Command::Position { partition: partition.clone() } => Offset) < end {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
+fn seek_to_committed(calls: &mut Calls<'_>) -> Result<(), Interrupt> {
+    let partitions = call!(calls, Command::Assignment => Assignment);
+    let committed = call!(calls, Command::Committed { partitions: partitions.clone() } => Offsets);
+    for partition in partitions {
+        let offset = committed.iter().find(|(committed, _)| committed == partition);
+        let to = offset.map_or(SeekTo::Beginning, |(_, offset)| SeekTo::Offset(*offset));
+        calls.call(Command::Seek { partition: partition.clone(), to })?;
+    }
+    Ok(())
+}

@@ -1,0 +1,179 @@
+//! `drain(topic)`: reads every partition from its beginning to the end offset it had at the start. In every run mode,
+//! this is how a run measures which records are in the log.
+
+use crate::message::{Message, message};
+use crate::node::{CallId, Command, ConsumerRecord, Duration, FetchedBatch, Instant, Reply, SeekTo, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::record::Batch;
+use crate::runner::context::Context;
+use crate::script::Drained;
+
+const POLL_TIMEOUT: Duration = Duration::from_ms(500);
+
+/// The drain fails if no batch arrives for this long.
+const IDLE_TIMEOUT: Duration = Duration::from_ms(20_000);
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Drain {
+    /// The topic's name in the experiment.
+    name: String,
+    /// Its name on the cluster.
+    topic: String,
+    call: CallId,
+    phase: Phase,
+    partitions: Vec<TopicPartition>,
+    /// The end offset of each unfinished partition.
+    missing: BTreeMap<TopicPartition, i64>,
+    /// The offset after the batch that reaches that end offset, once it is fetched.
+    last_batches: BTreeMap<TopicPartition, i64>,
+    last_batch_at: Instant,
+    read: Drained,
+    records: Vec<ConsumerRecord>,
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+enum Phase {
+    #[default]
+    Partitions,
+    Assign,
+    /// Seeking in the partition with this index.
+    Seek(usize),
+    EndOffsets,
+    Poll,
+    /// After an empty poll: markers and aborted records advance the position without returning anything.
+    Position,
+}
+
+impl Drain {
+    pub fn start(name: &str, cx: &mut Context<'_>) -> Drain {
+        let topic = cx.suffix.topic(name);
+        let call = cx.order(Command::PartitionsFor { topic: topic.clone() });
+        Drain { name: name.to_string(), topic, call, ..Drain::default() }
+    }
+
+    pub fn waits_for(&self, call: CallId) -> bool {
+        self.call == call
+    }
+
+    /// Makes the next call, unless the drain is complete. Fails if it has made no progress for too long.
+    pub fn advance(&mut self, reply: &Reply, cx: &mut Context<'_>) -> Result<(), Message> {
+        let command = match (self.phase, reply) {
+            (Phase::Partitions, Reply::Partitions(count)) => {
+                let of = |partition| TopicPartition { topic: self.topic.clone(), partition };
+                self.partitions = (0..*count).map(of).collect();
+                self.phase = Phase::Assign;
+                Command::Assign { partitions: self.partitions.clone() }
+            }
+            (Phase::Assign, Reply::Done) => self.seek(0),
+            (Phase::Seek(done), Reply::Done) => self.seek(done + 1),
+            (Phase::EndOffsets, Reply::Offsets(ends)) => {
+                self.missing = ends.iter().filter(|(_, end)| *end > 0).cloned().collect();
+                self.last_batch_at = cx.now;
+                self.poll()
+            }
+            (Phase::Poll, Reply::Polled { records, batches }) => {
+                self.add_polled(records, batches, cx);
+                self.remove_finished(records, batches);
+                if !self.is_complete() && cx.now.since(self.last_batch_at) >= IDLE_TIMEOUT {
+                    return Err(message!(
+                        "runner-drain-idle",
+                        topic = self.name,
+                        seconds = IDLE_TIMEOUT.as_ms() / 1000
+                    ));
+                }
+                if records.is_empty() { self.check_position() } else { self.poll() }
+            }
+            (Phase::Position, Reply::Offset(position)) => {
+                if self.missing.first_key_value().is_some_and(|(_, end)| position < end) {
+                    self.poll()
+                } else {
+                    self.missing.pop_first();
+                    self.check_position()
+                }
+            }
+            // Other replies do not advance the drain.
+            _ => return Ok(()),
+        };
+        if !self.is_complete() {
+            self.call = cx.order(command);
+        }
+        Ok(())
+    }
+
+    pub fn is_complete(&self) -> bool {
+        matches!(self.phase, Phase::Poll | Phase::Position) && self.missing.is_empty()
+    }
+
+    /// Measures what it has read, and returns the records.
+    pub fn finish(self, cx: &mut Context<'_>) -> Vec<ConsumerRecord> {
+        cx.recorder.add_drained(self.read);
+        self.records
+    }
+
+    /// Seeks in the partition with this index, or requests the end offsets after the last.
+    fn seek(&mut self, index: usize) -> Command {
+        match self.partitions.get(index) {
+            Some(partition) => {
+                self.phase = Phase::Seek(index);
+                Command::Seek { partition: partition.clone(), to: SeekTo::Beginning }
+            }
+            None => {
+                self.phase = Phase::EndOffsets;
+                Command::EndOffsets { partitions: self.partitions.clone() }
+            }
+        }
+    }
+
+    fn poll(&mut self) -> Command {
+        self.phase = Phase::Poll;
+        Command::Poll { timeout: POLL_TIMEOUT }
+    }
+
+    /// Requests the position in the first unfinished partition.
+    fn check_position(&mut self) -> Command {
+        let Some((partition, _)) = self.missing.first_key_value() else { return self.poll() };
+        self.phase = Phase::Position;
+        Command::Position { partition: partition.clone() }
+    }
+
+    fn add_polled(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch], cx: &mut Context<'_>) {
+        for record in records {
+            // Records at or after the end offset were written after the drain started.
+            if self.missing.get(&record.partition).is_none_or(|end| record.offset >= *end) {
+                continue;
+            }
+            match cx.recorder.id_of(record, cx.suffix) {
+                Some(id) => self.read.ids.push(id),
+                None => self.read.strangers += 1,
+            }
+            cx.recorder.add_bytes_of(record);
+            self.records.push(record.clone());
+        }
+        for batch in batches.iter().filter(|batch| self.missing.contains_key(&batch.partition)) {
+            let partition = TopicPartition { topic: self.name.clone(), ..batch.partition };
+            self.read.batches.push(FetchedBatch { partition, bytes: batch.bytes.clone() });
+        }
+        if !batches.is_empty() {
+            self.last_batch_at = cx.now;
+        }
+    }
+
+    /// Removes the finished partitions from `missing`. The records of one batch may span several polls, and the last
+    /// offsets of a batch may have no records.
+    fn remove_finished(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch]) {
+        for batch in batches {
+            let next = Batch::new(&batch.bytes).map(|batch| batch.next_offset());
+            if let Some(next) =
+                next.ok().filter(|next| self.missing.get(&batch.partition).is_some_and(|end| next >= end))
+            {
+                self.last_batches.insert(batch.partition.clone(), next);
+            }
+        }
+        let Drain { missing, last_batches, .. } = self;
+        missing.retain(|partition, _| {
+            let Some(next) = last_batches.get(partition) else { return true };
+            let last = records.iter().rfind(|record| record.partition == *partition);
+            last.is_some_and(|last| last.offset + 1 < *next)
+        });
+    }
+}

@@ -1,0 +1,432 @@
+//! Starts a script's statements, and continues them when a reply or a timeout arrives. Each transition returns what the
+//! script waits for next.
+
+use super::callbacks::{InFlight, exception_words, handles, run_actions, words_with_cause};
+use super::calls::{Calls, Interrupt};
+use super::cluster_query::ClusterQuery;
+use super::consumer::{consumer_calls, transaction_calls};
+use super::drain::Drain;
+use super::scope::Words;
+use super::{Script, Source, State, commands, config, query, tables};
+use crate::client::ConfigError;
+use crate::experiment::ClientKind;
+use crate::message::{Argument, Message};
+use crate::node::{CallId, Command, Duration, Exception, RawResponse, Reply, TopicPartition};
+use crate::runner::context::{Context, exception_message};
+use crate::runner::process::CLOSE;
+use crate::runner::program::Program;
+use crate::runner::workers::{Task, WorkerPool};
+use crate::script::QueryResult;
+use crate::script::program::{ConsumerCall, On, QUERY_INTERVAL, StatementKind, WorkersCall};
+
+pub(super) struct Interpreter<'s, 'a> {
+    script: &'s mut Script,
+    source: &'a Source,
+    cx: &'s mut Context<'a>,
+}
+
+impl<'s, 'a> Interpreter<'s, 'a> {
+    pub fn new(script: &'s mut Script, cx: &'s mut Context<'a>) -> Self {
+        Interpreter { source: script.source(cx.experiment), script, cx }
+    }
+
+    pub fn run_line(&mut self) -> State {
+        if let Some(step) = self.script.scope.cursor.advance(self.source) {
+            self.cx.enter_line(step.line);
+            self.start(&step.what)
+        } else if let Some(until) = self.cx.workers().last_finish() {
+            State::Waiting { until }
+        } else {
+            self.cx.exit();
+            State::Ended
+        }
+    }
+
+    fn start(&mut self, statement: &StatementKind) -> State {
+        let (source, scope, cx) = (self.source, &mut self.script.scope, &mut *self.cx);
+        match statement {
+            StatementKind::Repeat { .. }
+            | StatementKind::ForEachRecord { .. }
+            | StatementKind::RepeatUntil { .. }
+            | StatementKind::If { .. }
+            | StatementKind::Else { .. }
+            | StatementKind::Try { .. }
+            | StatementKind::Catch { .. } => {
+                scope.enter_block(statement, cx);
+                State::Ready
+            }
+            StatementKind::End { head } => sleep(scope.end_block(source, *head as usize, cx), cx),
+            StatementKind::Use { .. } => State::Ready,
+            StatementKind::Crash => {
+                let restart = source.restart_after(scope.cursor.location().step);
+                scope.cursor.jump(source, restart.unwrap_or(source.steps.len()));
+                self.kill();
+                State::Ready
+            }
+            StatementKind::Restart { config, after } => {
+                self.kill();
+                State::Down { until: self.cx.now + *after, overrides: config.clone() }
+            }
+            StatementKind::Consumer(call) => self.start_consumer_call(call),
+            StatementKind::Transaction(_) | StatementKind::Query { .. } => self.run_calls(Vec::new()),
+            StatementKind::Handle { all, .. } => self.handle(*all),
+            StatementKind::Workers(call) => self.workers_call(call),
+            StatementKind::Database(call) => match tables::run(call, source, scope, cx) {
+                Ok(()) => State::Ready,
+                Err(error) => self.throw_own("SQLException", &error),
+            },
+            StatementKind::Row(row) => {
+                tables::insert(row, source, scope, cx);
+                State::Ready
+            }
+            StatementKind::ProduceRaw(raw) => State::Calling(commands::produce_raw(raw, scope, cx)),
+            StatementKind::Send(send) => {
+                let sent = commands::send(send, source, scope, cx);
+                self.script.callbacks.add_send(sent);
+                State::Sending { sent, awaited: send.awaited }
+            }
+            StatementKind::Await => {
+                self.script.callbacks.last_send().map_or(State::Ready, |sent| self.await_send(sent))
+            }
+            StatementKind::Print(text) => {
+                cx.print(scope.fill(text));
+                State::Ready
+            }
+            StatementKind::PrintConfig { key } => {
+                let value = config::setting(&cx.configured_client(), key);
+                cx.print(format!("{key} = {}", value.as_deref().unwrap_or("null")));
+                State::Ready
+            }
+            StatementKind::Construct { kind, config } => self.complete_construct(config::construct(*kind, config)),
+            StatementKind::Flush => State::Calling(cx.order(Command::Flush)),
+            StatementKind::Close => match cx.order_to_producer(CLOSE) {
+                Some(call) => State::ClosingProducer(call),
+                None => State::Calling(cx.order(CLOSE)),
+            },
+            StatementKind::Wait(span) => sleep(*span, cx),
+            StatementKind::WaitFor { client: name } => {
+                let client = cx.experiment.clients.iter().position(|client| client.name == *name);
+                client.map_or(State::Ready, |client| State::WaitingFor { client })
+            }
+            StatementKind::WaitUntil(condition) => {
+                let mut questions = Vec::new();
+                condition.questions(&mut questions);
+                ClusterQuery::start(questions, cx).map_or(State::WaitingUntil, State::Querying)
+            }
+            StatementKind::Reach { label } => {
+                cx.recorder.reach(cx.now, label);
+                State::Ready
+            }
+            StatementKind::Ask { question, .. } => {
+                ClusterQuery::start(vec![question.clone()], cx).map_or(State::Ready, State::Querying)
+            }
+            StatementKind::Admin(command) => {
+                State::Calling(cx.order(Command::Admin(commands::with_suffix(command.clone(), cx.suffix))))
+            }
+            StatementKind::Assign { topic, partition, from } => {
+                let partition = TopicPartition { topic: cx.suffix.topic(topic), partition: *partition };
+                let call = cx.order(Command::Assign { partitions: vec![partition.clone()] });
+                State::Assigning { call, partition, to: commands::seek_to(*from) }
+            }
+            StatementKind::Seek { topic, partition, to } => {
+                let partition = TopicPartition { topic: cx.suffix.topic(topic), partition: *partition };
+                State::Calling(cx.order(Command::Seek { partition, to: commands::seek_to(*to) }))
+            }
+            StatementKind::Poll(timeout) => {
+                scope.clear_records();
+                State::Calling(cx.order(Command::Poll { timeout: *timeout }))
+            }
+            StatementKind::Drain { topic } => State::Draining(Drain::start(topic, cx)),
+        }
+    }
+
+    /// Continues the current statement if it was waiting for this reply.
+    pub fn on_reply(&mut self, state: State, call: CallId, reply: &Reply) -> State {
+        match state {
+            State::Sending { sent, awaited }
+                if sent.call == call && matches!(reply, Reply::Returned | Reply::Threw(_)) =>
+            {
+                if let Some(id) = sent.send_id {
+                    self.cx.recorder.send_returned(self.cx.now, id);
+                }
+                match reply {
+                    Reply::Threw(exception) if !handles(self.source, sent.at, On::Throw) => self.throw(exception),
+                    Reply::Returned if awaited => self.await_send(sent),
+                    _ => State::Ready,
+                }
+            }
+            State::Awaiting(sent) if sent.call == call => self.await_send(sent),
+            State::Calling(waited) if waited == call => match reply {
+                Reply::Failed(exception) => self.complete_call(Some(exception)),
+                Reply::Produced(response) => self.store_raw_response(*response),
+                _ => {
+                    self.script.scope.add_polled(reply, self.cx);
+                    self.complete_call(None)
+                }
+            },
+            State::Assigning { call: waited, partition, to } if waited == call => match reply {
+                Reply::Failed(exception) => self.throw(exception),
+                _ => State::Calling(self.cx.order(Command::Seek { partition, to })),
+            },
+            State::Draining(drain) if drain.waits_for(call) => self.continue_drain(drain, reply),
+            State::Querying(mut query) if query.waits_for(call) => {
+                let result = query.on_reply(reply, self.cx);
+                self.continue_query(query, result)
+            }
+            State::InSequence { call: waited, mut replies } if waited == call => {
+                self.script.scope.add_polled(reply, self.cx);
+                replies.push(reply.clone());
+                self.run_calls(replies)
+            }
+            State::CommittingAsync(waited) if waited == call => match reply {
+                Reply::Threw(exception) => self.throw(exception),
+                _ => State::Ready,
+            },
+            State::ClosingProducer(waited) if waited == call => State::Calling(self.cx.follow_up(CLOSE)),
+            other => other,
+        }
+    }
+
+    pub fn on_timeout(&mut self, state: State) -> State {
+        match state {
+            State::Querying(mut query) => {
+                let result = query.on_timeout(self.cx);
+                self.continue_query(query, result)
+            }
+            State::Down { overrides, .. } => State::Calling(self.cx.restart(overrides)),
+            other => other,
+        }
+    }
+
+    fn kill(&mut self) {
+        if self.cx.kill() {
+            self.script.on_killed();
+        }
+    }
+
+    // --- statements of several calls ---
+
+    fn start_consumer_call(&mut self, statement: &ConsumerCall) -> State {
+        let state = self.run_calls(Vec::new());
+        let has_commit_callback = self.cx.client().kind == ClientKind::Consumer;
+        let Script { scope, callbacks, .. } = &mut *self.script;
+        match (statement, &state) {
+            (ConsumerCall::Subscribe(_) | ConsumerCall::SubscribePattern(_), _) => {
+                callbacks.set_listener(scope.cursor.location());
+            }
+            (ConsumerCall::PollUntil(_), _) => scope.clear_records(),
+            (ConsumerCall::CommitAsync(_), State::InSequence { call, .. }) if has_commit_callback => {
+                callbacks.add_async_commit(*call, scope.cursor.location());
+                return State::CommittingAsync(*call);
+            }
+            _ => {}
+        }
+        state
+    }
+
+    /// Starts the current statement, or resumes it with the replies so far.
+    fn run_calls(&mut self, mut replies: Vec<Reply>) -> State {
+        let is_first_call = replies.is_empty();
+        let result = loop {
+            match self.evaluate(&mut Calls::new(&replies)) {
+                Err(Interrupt::Repeat) => replies.clear(),
+                Err(Interrupt::Call(command)) => {
+                    let call = if is_first_call { self.cx.order(*command) } else { self.cx.follow_up(*command) };
+                    return State::InSequence { call, replies };
+                }
+                Err(Interrupt::Throw(exception)) => break Err(exception),
+                Ok(result) => break Ok(result),
+            }
+        };
+        let error = result.map(|result| self.store_result(result)).err();
+        if let Some(StatementKind::Query { until: Some(condition), .. }) = self.statement()
+            && (error.is_some() || !self.script.scope.holds(condition, self.cx))
+        {
+            self.script.scope.cursor.repeat_statement();
+            return sleep(QUERY_INTERVAL, self.cx);
+        }
+        self.complete_call(error.as_ref())
+    }
+
+    fn evaluate(&self, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
+        let scope = &self.script.scope;
+        match self.statement() {
+            Some(StatementKind::Query { query, .. }) => return query::run(query, self.cx.suffix, calls),
+            Some(StatementKind::Consumer(call)) => consumer_calls(call, self.source, scope, self.cx, calls)?,
+            Some(StatementKind::Transaction(call)) => transaction_calls(call, scope, self.cx, calls)?,
+            _ => {}
+        }
+        Ok(QueryResult::new())
+    }
+
+    fn continue_drain(&mut self, mut drain: Drain, reply: &Reply) -> State {
+        if let Reply::Failed(exception) = reply {
+            return self.throw(exception);
+        }
+        if let Err(what) = drain.advance(reply, self.cx) {
+            self.cx.fail(what);
+            return State::Ended;
+        }
+        if !drain.is_complete() {
+            return State::Draining(drain);
+        }
+        self.script.scope.set_records(drain.finish(self.cx), self.cx);
+        State::Ready
+    }
+
+    /// `result` is that of the current question, if it has one yet.
+    fn continue_query(&mut self, mut query: ClusterQuery, result: Option<Result<QueryResult, Exception>>) -> State {
+        let Some(result) = result else { return State::Querying(query) };
+        if self.result_name().is_some() {
+            let error = result.map(|result| self.store_result(result)).err();
+            return self.complete_call(error.as_ref());
+        }
+        // `wait until` retries after any error.
+        let has_succeeded = result.is_ok();
+        self.cx.recorder.set_asked(query.question(), result.ok());
+        if has_succeeded && query.start_next_question(self.cx) {
+            State::Querying(query)
+        } else if has_succeeded && self.script.scope.is_wait_over(self.source, self.cx) {
+            State::Ready
+        } else {
+            State::Querying(query.back_off(self.cx))
+        }
+    }
+
+    // --- processing records ---
+
+    fn handle(&mut self, all: bool) -> State {
+        let Some(list) = self.result_name() else { return State::Ready };
+        let scope = &self.script.scope;
+        let deliveries = match all {
+            true => (0..scope.records().len()).filter_map(|index| scope.delivery(index)).collect(),
+            false => Vec::from_iter(scope.current_delivery()),
+        };
+        // The program of a consumer that the reader has added was not there at the start.
+        self.cx.recorder.declare_list(list, self.cx.experiment);
+        for &(record, delivery_count) in &deliveries {
+            self.cx.add_processed(list, record.clone(), delivery_count);
+        }
+        sleep(Duration(self.cx.processing_time().0.saturating_mul(deliveries.len() as u64)), self.cx)
+    }
+
+    fn workers_call(&mut self, call: &WorkersCall) -> State {
+        let now = self.cx.now;
+        let blocked_until = match *call {
+            WorkersCall::Start { threads, by_key } => {
+                *self.cx.workers() = WorkerPool::new(now, threads.into(), by_key);
+                None
+            }
+            WorkersCall::Submit { duration, .. } => {
+                if let Some(((record, delivery_count), list)) =
+                    self.script.scope.current_delivery().zip(self.result_name())
+                {
+                    let task = Task { record: record.clone(), delivery_count, list: list.to_string() };
+                    let duration = Duration(duration.0.saturating_add(self.cx.processing_time().0));
+                    self.cx.workers().submit(now, task, duration);
+                }
+                self.cx.workers().full_until()
+            }
+            WorkersCall::Wait => self.cx.workers().last_finish(),
+        };
+        self.cx.finish_due_tasks();
+        blocked_until.map_or(State::Ready, |until| State::Waiting { until })
+    }
+
+    // --- results and exceptions ---
+
+    fn statement(&self) -> Option<&'a StatementKind> {
+        self.script.scope.cursor.statement(self.source)
+    }
+
+    /// The name under which the current statement stores its result, if any.
+    fn result_name(&self) -> Option<&'a str> {
+        let (StatementKind::Ask { kept, .. }
+        | StatementKind::Query { kept, .. }
+        | StatementKind::Handle { kept, .. }
+        | StatementKind::Workers(WorkersCall::Submit { kept, .. })) = self.statement()?
+        else {
+            return None;
+        };
+        self.source.kept.get(*kept as usize).map(|(name, _)| name.as_str())
+    }
+
+    fn store_result(&mut self, result: QueryResult) {
+        if let Some(name) = self.result_name() {
+            self.cx.recorder.keep(name, result);
+        }
+    }
+
+    fn store_raw_response(&mut self, response: RawResponse) -> State {
+        if let Some(StatementKind::ProduceRaw(raw)) = self.statement()
+            && let Some(name) = raw.answer.and_then(|index| self.source.answers.get(index as usize))
+        {
+            self.cx.recorder.add_raw_response(name, response);
+        }
+        State::Ready
+    }
+
+    /// Waits for the last send. Like `Future.get()`, it throws if the send failed, unless `on error` handles that.
+    fn await_send(&mut self, sent: InFlight) -> State {
+        if self.script.callbacks.is_in_flight(sent) {
+            return State::Awaiting(sent);
+        }
+        match self.script.callbacks.last_send_error() {
+            Some(thrown) if !handles(self.source, sent.at, On::Error) => {
+                let cause = format!("{}: {}", thrown.class, thrown.message);
+                let exception = Exception::new("ExecutionException", cause.clone());
+                let words = words_with_cause(&exception, cause, self.cx);
+                self.catch_or_fail(words, exception_message(&exception, self.cx.suffix, self.cx.experiment))
+            }
+            _ => State::Ready,
+        }
+    }
+
+    /// Completes the current statement after its call has returned or thrown, and runs its `on ok` or `on error` lines.
+    /// An exception without an `on error` is thrown.
+    fn complete_call(&mut self, thrown: Option<&Exception>) -> State {
+        let at = self.script.scope.cursor.location();
+        match thrown {
+            None => run_actions(self.source, at, On::Ok, &[], self.cx),
+            Some(thrown) if !handles(self.source, at, On::Error) => return self.throw(thrown),
+            Some(thrown) => run_actions(self.source, at, On::Error, &exception_words(thrown, self.cx), self.cx),
+        }
+        State::Ready
+    }
+
+    fn complete_construct(&mut self, error: Option<ConfigError>) -> State {
+        /// The class of an error that Kafka does not have.
+        const REFUSED: &str = "Refused";
+        match error {
+            None => self.complete_call(None),
+            Some(ConfigError::Thrown(thrown)) => self.complete_call(Some(&thrown)),
+            Some(ours) if handles(self.source, self.script.scope.cursor.location(), On::Error) => {
+                self.complete_call(Some(&Exception::new(REFUSED, ours.to_string())))
+            }
+            Some(ours) => self.throw_own(REFUSED, &ours.to_message()),
+        }
+    }
+
+    fn throw(&mut self, exception: &Exception) -> State {
+        let words = exception_words(exception, self.cx);
+        self.catch_or_fail(words, exception_message(exception, self.cx.suffix, self.cx.experiment))
+    }
+
+    /// Throws an exception whose text is ours. A program that catches it gets the English text.
+    fn throw_own(&mut self, class: &'static str, message: &Message) -> State {
+        let words = exception_words(&Exception::new(class, message.to_string()), self.cx);
+        self.catch_or_fail(words, Message::verbatim(class).with_detail(message))
+    }
+
+    fn catch_or_fail(&mut self, words: Words, failure: Message) -> State {
+        if self.script.scope.catch(self.source, words) {
+            return State::Ready;
+        }
+        self.cx.fail(failure);
+        State::Ended
+    }
+}
+
+fn sleep(span: Duration, cx: &Context<'_>) -> State {
+    State::Waiting { until: cx.now + span }
+}

@@ -1,0 +1,205 @@
+//! The interpreter of the script language. Nothing else in the runner looks at a statement.
+
+mod callbacks;
+mod calls;
+mod cluster_query;
+mod commands;
+mod config;
+mod consumer;
+mod cursor;
+mod drain;
+mod interpreter;
+mod query;
+mod scope;
+mod tables;
+
+use self::callbacks::{Callbacks, InFlight};
+use self::cluster_query::ClusterQuery;
+use self::drain::Drain;
+use self::interpreter::Interpreter;
+use self::scope::Scope;
+use super::context::Context;
+use super::limits::ITEM_BYTES;
+use super::process::Overrides;
+use super::program::{Outline, Position, Program};
+use super::stream::US_PER_SECOND;
+use crate::experiment::{Experiment, Stream};
+use crate::node::{CallId, Instant, Reply, SeekTo, TopicPartition};
+use crate::script::program::{Program as Source, StatementKind};
+
+/// A client's script, before its first line.
+pub(super) fn load(experiment: &Experiment, client: &str) -> Option<Box<dyn Program>> {
+    let index = experiment.programs.iter().position(|program| program.client == client)?;
+    Some(Box::new(Script { index, ..Script::default() }))
+}
+
+#[derive(Debug, Clone, Default)]
+struct Script {
+    /// Into the experiment's programs.
+    index: usize,
+    state: State,
+    scope: Scope,
+    callbacks: Callbacks,
+}
+
+/// What the current statement waits for.
+#[derive(Debug, Clone, Default)]
+enum State {
+    #[default]
+    Ready,
+    Waiting {
+        until: Instant,
+    },
+    WaitingFor {
+        client: usize,
+    },
+    /// A `wait until` that does not query the cluster.
+    WaitingUntil,
+    /// A send that has not returned.
+    Sending {
+        sent: InFlight,
+        awaited: bool,
+    },
+    /// A send that has returned; its callback is awaited.
+    Awaiting(InFlight),
+    /// Any other call.
+    Calling(CallId),
+    /// An `assign`, whose seek comes next.
+    Assigning {
+        call: CallId,
+        partition: TopicPartition,
+        to: SeekTo,
+    },
+    Draining(Drain),
+    Querying(ClusterQuery),
+    /// A statement of several calls; see [`calls`].
+    InSequence {
+        call: CallId,
+        replies: Vec<Reply>,
+    },
+    /// A `commit_async` that has not returned.
+    CommittingAsync(CallId),
+    /// A `close`, which closes the consumer next.
+    ClosingProducer(CallId),
+    /// A `restart` that has not started the client yet.
+    Down {
+        until: Instant,
+        overrides: Overrides,
+    },
+    /// It has exited or failed, so it waits for nothing until [`Program::stop`] resets it.
+    Ended,
+}
+
+impl Script {
+    fn source<'a>(&self, experiment: &'a Experiment) -> &'a Source {
+        &experiment.programs[self.index]
+    }
+
+    /// The `repeat forever` that it is in, if its body is one send.
+    fn stream(&self, source: &Source) -> Option<Stream> {
+        let head = self.scope.cursor.endless_head()?;
+        let steps = source.steps.get(head..head + 3)?;
+        let (StatementKind::RepeatUntil { every, .. }, StatementKind::Send(send), StatementKind::End { .. }) =
+            (&steps[0].what, &steps[1].what, &steps[2].what)
+        else {
+            return None;
+        };
+        Some(Stream {
+            topic: send.topic.clone(),
+            per_second: US_PER_SECOND.div_ceil(every.0.max(1)) as u32,
+            keys: send.key.as_ref().map_or(0, |key| key.text.modulus().and_then(|n| n.try_into().ok()).unwrap_or(1)),
+        })
+    }
+}
+
+impl Program for Script {
+    fn is_ready(&self, cx: &Context<'_>) -> bool {
+        match self.state {
+            State::Ready => true,
+            State::Waiting { until } => until <= cx.now,
+            State::WaitingFor { client } => cx.has_ended(client),
+            State::WaitingUntil => self.scope.is_wait_over(self.source(cx.experiment), cx),
+            _ => false,
+        }
+    }
+
+    fn resume(&mut self, cx: &mut Context<'_>) {
+        self.state = Interpreter::new(self, cx).run_line();
+    }
+
+    fn reply(&mut self, call: CallId, reply: &Reply, cx: &mut Context<'_>) {
+        let source = self.source(cx.experiment);
+        if let Reply::Rebalance { event, partitions } = reply {
+            return self.callbacks.start_listener(*event, partitions, source, cx);
+        }
+        self.callbacks.reply(call, reply, source, cx);
+        if cx.is_running() {
+            let state = std::mem::take(&mut self.state);
+            self.state = Interpreter::new(self, cx).on_reply(state, call, reply);
+        }
+    }
+
+    fn next_timeout(&self) -> Option<Instant> {
+        match &self.state {
+            State::Waiting { until } | State::Down { until, .. } => Some(*until),
+            State::Querying(query) => Some(query.next_timeout()),
+            _ => None,
+        }
+    }
+
+    fn on_timeout(&mut self, cx: &mut Context<'_>) {
+        let state = std::mem::take(&mut self.state);
+        self.state = Interpreter::new(self, cx).on_timeout(state);
+    }
+
+    fn stop(&mut self) {
+        self.state = State::Ready;
+        self.scope.cursor = Default::default();
+    }
+
+    fn on_killed(&mut self) {
+        self.scope.clear_records();
+        self.callbacks.clear();
+    }
+
+    fn on_edited(&mut self, experiment: &Experiment) {
+        let source = self.source(experiment);
+        self.scope.cursor.keep_within(source);
+    }
+
+    fn position(&self) -> Position {
+        let cursor = &self.scope.cursor;
+        Position {
+            iteration: cursor.iteration(),
+            is_endless: cursor.endless_head().is_some(),
+            is_in_iteration: cursor.endless_head().is_some_and(|head| cursor.location().step != head),
+            is_in_call: !matches!(
+                self.state,
+                State::Ready | State::Waiting { .. } | State::WaitingFor { .. } | State::WaitingUntil | State::Ended
+            ),
+        }
+    }
+
+    fn outline<'a>(&self, experiment: &'a Experiment) -> Outline<'a> {
+        let source = self.source(experiment);
+        let topics = source.steps.iter().filter_map(|step| match &step.what {
+            StatementKind::Send(send) => Some(send.topic.as_str()),
+            StatementKind::ProduceRaw(raw) => Some(raw.topic.as_str()),
+            _ => None,
+        });
+        Outline {
+            producer: source.used_producer(),
+            topics: topics.collect(),
+            handles_records: source.handles_records(),
+            stream: self.stream(source),
+        }
+    }
+
+    fn boxed(&self) -> Box<dyn Program> {
+        Box::new(self.clone())
+    }
+
+    fn clone_bytes(&self) -> usize {
+        ITEM_BYTES * self.callbacks.sends_in_flight()
+    }
+}

@@ -1,0 +1,108 @@
+//! What a script's templates and conditions can refer to: its loops, the records that it has read, and the last
+//! exception that it caught.
+
+use std::sync::Arc;
+
+use super::Source;
+use super::cursor::Cursor;
+use crate::node::{ConsumerRecord, Duration, Reply};
+use crate::runner::context::Context;
+use crate::script::expression::Expr;
+use crate::script::program::{StatementKind, Template};
+
+/// The values of a template's placeholders, by name.
+pub(super) type Words = Vec<(&'static str, String)>;
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Scope {
+    pub cursor: Cursor,
+    /// What the last poll, drain or select returned, without the run's suffix.
+    records: Arc<Vec<ConsumerRecord>>,
+    /// Parallel to `records` if a share consumer has polled them, and otherwise empty.
+    delivery_counts: Vec<i16>,
+    caught: Words,
+}
+
+impl Scope {
+    pub fn fill(&self, template: &Template) -> String {
+        template.fill_with(self.cursor.location().iteration, &self.caught, self.current_delivery())
+    }
+
+    pub fn holds(&self, condition: &Expr, cx: &Context<'_>) -> bool {
+        cx.recorder.holds(condition, self.current_delivery())
+    }
+
+    /// Whether the current statement is a `wait until` whose condition holds.
+    pub fn is_wait_over(&self, source: &Source, cx: &Context<'_>) -> bool {
+        matches!(self.cursor.statement(source), Some(StatementKind::WaitUntil(condition)) if self.holds(condition, cx))
+    }
+
+    pub fn enter_block(&mut self, head: &StatementKind, cx: &Context<'_>) {
+        let holds = head.condition().map(|condition| self.holds(condition, cx));
+        self.cursor.enter_block(head, holds, self.records.len());
+    }
+
+    /// Returns the pause before the next statement.
+    pub fn end_block(&mut self, source: &Source, head: usize, cx: &Context<'_>) -> Duration {
+        let what = source.steps.get(head).map(|step| &step.what);
+        let is_done = matches!(what, Some(StatementKind::RepeatUntil { condition, .. }) if self.holds(condition, cx));
+        self.cursor.end_block(source, head, is_done, self.records.len())
+    }
+
+    /// Continues in the innermost `catch`. Returns false if there is none.
+    pub fn catch(&mut self, source: &Source, exception: Words) -> bool {
+        let Some(body) = source.catch_body(self.cursor.location().step) else { return false };
+        self.cursor.jump(source, body);
+        self.caught = exception;
+        true
+    }
+
+    pub fn records(&self) -> &[ConsumerRecord] {
+        &self.records
+    }
+
+    /// A record and its delivery count, which is 0 unless a share consumer has polled it.
+    pub fn delivery(&self, index: usize) -> Option<(&ConsumerRecord, i16)> {
+        Some((self.records.get(index)?, self.delivery_counts.get(index).copied().unwrap_or(0)))
+    }
+
+    pub fn current_delivery(&self) -> Option<(&ConsumerRecord, i16)> {
+        self.delivery(self.cursor.record_index()?)
+    }
+
+    pub fn current_record(&self) -> Option<&ConsumerRecord> {
+        self.current_delivery().map(|(record, _)| record)
+    }
+
+    pub fn clear_records(&mut self) {
+        self.records = Arc::default();
+        self.delivery_counts.clear();
+    }
+
+    pub fn set_records(&mut self, records: Vec<ConsumerRecord>, cx: &mut Context<'_>) {
+        self.clear_records();
+        self.append_records(records, cx);
+    }
+
+    /// If the reply is a poll's, measures its records and appends them.
+    pub fn add_polled(&mut self, reply: &Reply, cx: &mut Context<'_>) {
+        let (Reply::Polled { records, .. } | Reply::Acquired { records, .. }) = reply else { return };
+        if let Reply::Acquired { delivery_counts, .. } = reply {
+            self.delivery_counts.extend(delivery_counts);
+        }
+        cx.recorder.add_polled(records, cx.suffix);
+        self.append_records(records.to_vec(), cx);
+    }
+
+    fn append_records(&mut self, mut records: Vec<ConsumerRecord>, cx: &mut Context<'_>) {
+        for record in &mut records {
+            let topic = &mut record.partition.topic;
+            topic.truncate(cx.suffix.strip(topic).len());
+            // A single poll is replaced by the next. Only collected polls grow.
+            if !self.records.is_empty() {
+                cx.recorder.add_bytes_of(record);
+            }
+        }
+        Arc::make_mut(&mut self.records).append(&mut records);
+    }
+}
