@@ -4,15 +4,34 @@ use crate::message::{Message, message};
 
 /// The candidate with the fewest edits, if it is near enough to be meant.
 pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+    let lowercase = word.to_ascii_lowercase();
+    // More than a third of the word changed is another word.
+    let edits_max = |candidate: &str| 1 + word.chars().count().max(candidate.chars().count()) / 3;
     candidates
         .into_iter()
-        // Skips the quadratic comparison for a word that is far too long.
-        .filter(|candidate| word.len() <= 4 * candidate.len() + 4)
-        .map(|candidate| (strsim::levenshtein(&word.to_ascii_lowercase(), &candidate.to_ascii_lowercase()), candidate))
-        // More than a third of the word changed is another word.
-        .filter(|(edits, candidate)| *edits <= 1 + word.chars().count().max(candidate.chars().count()) / 3)
+        .filter_map(|candidate| {
+            Some((edits(&lowercase, &candidate.to_ascii_lowercase(), edits_max(candidate))?, candidate))
+        })
         .min_by_key(|(edits, _)| *edits)
         .map(|(_, candidate)| candidate)
+}
+
+/// As [`nearest`], for names that resemble each other, such as config keys. A change of case is an edit, and a tie goes
+/// to the first name in the alphabet.
+pub(crate) fn nearest_within<'a>(
+    word: &str,
+    candidates: impl IntoIterator<Item = &'a str>,
+    edits_max: usize,
+) -> Option<&'a str> {
+    let near = candidates.into_iter().filter_map(|candidate| Some((edits(word, candidate, edits_max)?, candidate)));
+    near.min().map(|(_, candidate)| candidate)
+}
+
+/// The edit distance, unless it is above `edits_max`.
+fn edits(word: &str, candidate: &str, edits_max: usize) -> Option<usize> {
+    // Skips the quadratic comparison for a word that is far too long.
+    let may_be_near = word.chars().count().abs_diff(candidate.chars().count()) <= edits_max;
+    may_be_near.then(|| strsim::levenshtein(word, candidate)).filter(|edits| *edits <= edits_max)
 }
 
 impl Message {

@@ -12,6 +12,8 @@
 
 use std::cmp::Ordering;
 
+use crate::spelling::nearest_within;
+
 /// A config's type. The discriminants are those of `DescribeConfigsResponse.ConfigType`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Type {
@@ -165,14 +167,8 @@ impl Table {
 
     /// The key that `name` most likely misspells; `None` if no key is within a few edits.
     pub fn nearest(self, name: &str) -> Option<&'static str> {
-        nearest(name, self.keys().map(|key| key.name), (1 + name.len() / 8).min(3))
+        nearest_within(name, self.keys().map(|key| key.name), (1 + name.len() / 8).min(3))
     }
-}
-
-/// The known name with the smallest edit distance, unless that is above `distance_max`.
-pub(crate) fn nearest<'a>(name: &str, known: impl Iterator<Item = &'a str>, distance_max: usize) -> Option<&'a str> {
-    let distances = known.map(|known| (strsim::levenshtein(known, name), known));
-    distances.min().filter(|(distance, _)| *distance <= distance_max).map(|(_, known)| known)
 }
 
 /// `str::split_once` for constants. The second part is empty if there is no separator.

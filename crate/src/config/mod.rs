@@ -28,7 +28,6 @@ pub use dynamic::check_broker_change;
 pub(crate) use group::GroupConfigs;
 #[doc(hidden)]
 pub use group::{check_group_configs, group_value};
-pub(crate) use key::nearest;
 #[doc(hidden)]
 pub use key::{BROKER_KEYS, CLIENT_METRICS_KEYS, GROUP_KEYS, Key, QUOTA_KEYS, TOPIC_KEYS, Table, Type};
 pub(crate) use share::{ShareConfig, ShareOffsetReset};

@@ -5,6 +5,7 @@ use std::fmt;
 
 use super::decimal::Decimal;
 use super::key::{Key, Table, Type};
+use crate::message::{Argument, Message, message};
 use crate::ordered::{BTreeMap, BTreeSet};
 
 /// Why a configuration is invalid. Displays as Kafka's `ConfigException` message.
@@ -30,22 +31,26 @@ pub enum ConfigError {
     NotYet(String),
 }
 
-impl fmt::Display for ConfigError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Argument for ConfigError {
+    fn to_message(&self) -> Message {
         match self {
             ConfigError::Missing { key } => {
-                write!(f, "Missing required configuration \"{key}\" which has no default value.")
+                Message::verbatim(format!("Missing required configuration \"{key}\" which has no default value."))
             }
             ConfigError::Invalid { key, value, why } => {
-                write!(f, "Invalid value {value} for configuration {key}: {why}")
+                Message::verbatim(format!("Invalid value {value} for configuration {key}: {why}"))
             }
-            ConfigError::Unknown { key, nearest: "" } => write!(f, "Unknown configuration {key}."),
-            ConfigError::Unknown { key, nearest } => {
-                write!(f, "Unknown configuration {key}. The nearest valid key is {nearest}.")
-            }
-            ConfigError::Conflict(text) => f.write_str(text),
-            ConfigError::NotYet(text) => write!(f, "Not supported yet: {text}"),
+            ConfigError::Unknown { key, nearest: "" } => message!("server-config-unknown", key),
+            ConfigError::Unknown { key, nearest } => message!("server-config-misspelt", key, nearest),
+            ConfigError::Conflict(text) => text.to_message(),
+            ConfigError::NotYet(text) => message!("server-config-unsupported", text),
         }
+    }
+}
+
+impl fmt::Display for ConfigError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(&self.to_message(), f)
     }
 }
 

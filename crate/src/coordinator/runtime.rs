@@ -88,7 +88,9 @@ impl<S: Shard> Queues<S> {
         result: Result<S::Response, ErrorCode>,
     ) {
         let held = HeldResponse { until_offset, deadline: now + self.commit_timeout, cause, token, result };
-        self.held.entry(partition).or_default().push_back(held);
+        let queue = self.held.entry(partition).or_default();
+        debug_assert!(queue.back().is_none_or(|last| last.deadline <= held.deadline), "responses time out in order");
+        queue.push_back(held);
     }
 
     pub fn complete(
@@ -116,14 +118,24 @@ impl<S: Shard> Queues<S> {
         held
     }
 
+    fn open_requests_of(&self, partition: i32) -> impl Iterator<Item = RequestToken> {
+        let open = self.open_requests.range((partition, RequestToken(0))..=(partition, RequestToken(u64::MAX)));
+        open.map(|(_, token)| *token)
+    }
+
+    fn has_work(&self, partition: i32) -> bool {
+        self.held.contains_key(&partition)
+            || self.after_commit.contains_key(&partition)
+            || self.open_requests_of(partition).next().is_some()
+    }
+
     /// Drops a partition's work and fails its open requests.
     fn abandon(&mut self, partition: i32, cause: EventId, error: ErrorCode) {
         self.timers.retain(|(owner, _)| *owner != partition);
         self.after_commit.remove(&partition);
         self.held.remove(&partition);
         self.outputs.retain(|(_, output)| !matches!(output, Output::Append { partition: to, .. } if *to == partition));
-        let open = self.open_requests.range((partition, RequestToken(0))..=(partition, RequestToken(u64::MAX)));
-        for token in open.map(|(_, token)| *token).collect::<Vec<_>>() {
+        for token in self.open_requests_of(partition).collect::<Vec<_>>() {
             self.complete(partition, token, cause, Err(error));
         }
     }
@@ -193,6 +205,7 @@ impl<S: Shard> Runtime<S> {
     /// error says which batch cannot be read.
     pub fn replay(&mut self, partition: i32, batches: Bytes) -> Result<i64, String> {
         let (shard, progress) = self.shards.get_mut(&partition).ok_or("the partition is not loading")?;
+        debug_assert!(self.loading.contains(&partition), "a loaded shard has applied its records already");
         let start = progress.written;
         for batch in Batches::new(batches).map_while(Result::ok) {
             replay_batch(shard, &batch).map_err(|error| format!("batch at offset {}: {error}", batch.base_offset()))?;
@@ -206,6 +219,7 @@ impl<S: Shard> Runtime<S> {
         if !self.loading.remove(&partition) {
             return;
         }
+        debug_assert!(!self.queues.has_work(partition), "no request or task survives a reload");
         self.call(env, partition, env.at.event, |shard, cx| {
             cx.progress.written = log_end_offset;
             shard.on_loaded(cx);
@@ -238,7 +252,8 @@ impl<S: Shard> Runtime<S> {
 
     /// Passes a request to a shard. Exactly one [`Output::Response`] follows for `token`.
     pub fn handle(&mut self, env: Environment<'_>, partition: i32, token: RequestToken, request: S::Request) {
-        self.queues.open_requests.insert((partition, token));
+        let is_new = self.queues.open_requests.insert((partition, token));
+        debug_assert!(is_new, "each open request has its own token");
         match self.shard(partition) {
             Ok(_) => self.call(env, partition, env.at.event, |shard, cx| shard.handle(cx, token, request)),
             Err(error) => self.queues.complete(partition, token, env.at.event, Err(error)),

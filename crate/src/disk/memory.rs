@@ -225,15 +225,14 @@ impl MemoryDisk {
         candidates.filter(|(_, next)| matches!(next, None | Some(b'/'))).map(|(name, _)| name)
     }
 
-    fn inode_at(&mut self, path: &str) -> u32 {
-        if let Some(inode) = self.names.get(path) {
-            return *inode;
-        }
-        let inode = self.next_inode;
+    /// Gives the path a new inode. Open handles keep the one that it had.
+    fn link(&mut self, path: &str, inode: Inode) -> u32 {
+        let number = self.next_inode;
         self.next_inode += 1;
-        self.inodes.insert(inode, Inode { references: 1, ..Inode::default() });
-        self.names.insert(path.to_owned(), inode);
-        inode
+        self.inodes.insert(number, inode);
+        let replaced = self.names.insert(path.to_owned(), number);
+        self.release(replaced);
+        number
     }
 }
 
@@ -254,10 +253,11 @@ impl Disk for MemoryDisk {
 
     fn open(&mut self, path: &str, create: bool) -> Result<FileId, DiskError> {
         self.check(path)?;
-        if !create && !self.names.contains_key(path) {
-            return Err(DiskError::NotFound { path: path.to_owned() });
-        }
-        let inode = self.inode_at(path);
+        let inode = match self.names.get(path) {
+            Some(inode) => *inode,
+            None if create => self.link(path, Inode { references: 1, ..Inode::default() }),
+            None => return Err(DiskError::NotFound { path: path.to_owned() }),
+        };
         if let Some(inode) = self.inodes.get_mut(&inode) {
             inode.references += 1;
         }
@@ -364,15 +364,10 @@ impl Disk for MemoryDisk {
         if self.capacity.is_some_and(|capacity| self.used.saturating_add(more) > capacity) {
             return Err(DiskError::Full { path: path.to_owned() });
         }
-        // Use a new inode, so that open handles keep reading the old content.
-        let replaced = self.names.remove(path);
-        self.release(replaced);
-        let inode = self.inode_at(path);
         let mut content = Content::default();
         content.append(bytes);
         let content = Arc::new(content);
-        self.inodes
-            .insert(inode, Inode { written: content.clone(), flushed: content, is_name_flushed: true, references: 1 });
+        self.link(path, Inode { written: content.clone(), flushed: content, is_name_flushed: true, references: 1 });
         self.used += more;
         Ok(())
     }

@@ -12,10 +12,11 @@ mod sockets;
 use std::ops::Range;
 
 use crate::disk::{Disk, MemoryDisk};
-use crate::experiment::{BadConfig, Client, ClientKind, Control, Member, NodeCommand};
+use crate::experiment::{BadConfig, Client, ClientKind, Control, NodeCommand};
 use crate::gateway::{EntryKind, HostInput};
 use crate::intercept::{Interceptor, RequestFault};
 use crate::lab::Lab;
+use crate::message::{Argument, Message, message};
 use crate::metadata::MetadataImage;
 use crate::node::{Address, CallId, CloseReason, Command, Duration, Instant, Reply, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -156,17 +157,19 @@ impl Cluster {
     }
 
     /// Takes an action of the page: `{"control": …}`, `{"inject": {KEY: VALUE}}` or `{"cancel": ID}`.
-    pub fn act(&mut self, json: &str) -> Result<(), String> {
-        match serde_json::from_str(json).map_err(|error| format!("invalid action: {error}"))? {
+    pub(crate) fn apply_page_action(&mut self, json: &str) -> Result<(), Message> {
+        match serde_json::from_str(json)
+            .map_err(|error| message!("embedded-invalid-action", error = error.to_string()))?
+        {
             PageAction::Control(control) => self.control(&control),
-            PageAction::Inject(pairs) => self.inject(RequestFault::from_pairs(&pairs)?).map(drop),
-            PageAction::Cancel(id) => self.cancel_fault(id),
+            PageAction::Inject(pairs) => self.inject_request_fault(RequestFault::from_pairs(&pairs)?).map(drop),
+            PageAction::Cancel(id) => self.cancel_request_fault(id),
         }
     }
 
-    fn control(&mut self, control: &Control) -> Result<(), String> {
-        self.lab.check_control(control).map_err(|error| error.message)?;
-        self.input(HostInput::Control(serde_json::to_string(control).map_err(|error| error.to_string())?));
+    fn control(&mut self, control: &Control) -> Result<(), Message> {
+        self.lab.check_control(control).map_err(|error| error.to_message())?;
+        self.input(HostInput::Control(serde_json::to_string(control).map_err(Message::verbatim)?));
         Ok(())
     }
 
@@ -272,7 +275,7 @@ impl Cluster {
 
     pub fn add_client(&mut self, kind: ClientKind, config: BTreeMap<String, String>) -> Result<ProcessId, BadConfig> {
         let client = Client { name: "steplog".to_owned(), kind, config };
-        Member::client(self.lab.experiment(), &client)?;
+        self.lab.experiment().simulated_client_config(&client)?;
         let process = self.spare_clients.pop().unwrap_or_else(|| self.next_process());
         self.input(HostInput::AddClient(process, client));
         Ok(process)
@@ -320,15 +323,16 @@ impl Cluster {
         let found = self.broker_processes().find(|(id, _)| *id == broker);
         let (_, process) = found.ok_or_else(|| format!("there is no broker {broker}"))?;
         let is_isolated = self.lab.is_isolated(broker);
+        let (world, subject) = (self.lab.world(), Message::verbatim(format!("broker {broker}")));
         if let Some(obstacle) =
-            command.obstacle(self.lab.world().state(process), self.lab.world().is_shutting_down(process), is_isolated)
+            command.obstacle(&subject, world.state(process), world.is_shutting_down(process), is_isolated)
         {
-            return Err(format!("broker {broker} {obstacle}"));
+            return Err(obstacle.to_string());
         }
         if is_isolated && matches!(command, NodeCommand::Start | NodeCommand::ShutDown) {
             return Err(format!("broker {broker} is isolated, and needs the controller to start or shut down"));
         }
-        self.control(&Control::Node { node: broker, command })
+        self.control(&Control::Node { node: broker, command }).map_err(|error| error.to_string())
     }
 
     // --- metadata ---

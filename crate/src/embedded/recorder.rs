@@ -6,6 +6,7 @@ use super::{Cluster, Event, Setup};
 use crate::findings::{Finding, FindingCause, Findings};
 use crate::gateway::{Entry, EntryKind, Journal};
 use crate::intercept::FaultStatus;
+use crate::message::{Argument, Message, message};
 use crate::node::{Duration, Instant};
 use crate::record::Codec;
 
@@ -30,7 +31,26 @@ pub(crate) struct Status {
     pub faults: Option<Vec<FaultStatus>>,
     /// The new and the changed ones, by index.
     pub findings: Vec<(usize, Finding)>,
-    pub stopped: Option<String>,
+    pub stopped: Option<RecordingLimit>,
+}
+
+/// What stops a recording when it grows too large.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+pub(crate) enum RecordingLimit {
+    CompressedJournal,
+    Journal,
+    Disks,
+}
+
+impl Argument for RecordingLimit {
+    fn to_message(&self) -> Message {
+        let (what, bytes) = match self {
+            RecordingLimit::CompressedJournal => (message!("embedded-compressed-requests"), COMPRESSED_BYTES_MAX),
+            RecordingLimit::Journal => (message!("embedded-requests"), JOURNAL_BYTES_MAX),
+            RecordingLimit::Disks => (message!("embedded-logs"), DISK_BYTES_MAX as usize),
+        };
+        message!("embedded-recording-stopped", what, mib = bytes >> 20)
+    }
 }
 
 pub(super) struct Recorder {
@@ -67,17 +87,13 @@ impl Recorder {
         !self.is_stopped
     }
 
-    fn exceeded_limit(&self, disk_bytes: u64) -> Option<String> {
+    fn exceeded_limit(&self, disk_bytes: u64) -> Option<RecordingLimit> {
         let limits = [
-            (self.journal.memory_bytes() > COMPRESSED_BYTES_MAX, "the compressed requests", COMPRESSED_BYTES_MAX),
-            (self.journal.len() > JOURNAL_BYTES_MAX, "the requests", JOURNAL_BYTES_MAX),
-            (disk_bytes > DISK_BYTES_MAX, "the brokers' logs", DISK_BYTES_MAX as usize),
+            (self.journal.memory_bytes() > COMPRESSED_BYTES_MAX, RecordingLimit::CompressedJournal),
+            (self.journal.len() > JOURNAL_BYTES_MAX, RecordingLimit::Journal),
+            (disk_bytes > DISK_BYTES_MAX, RecordingLimit::Disks),
         ];
-        let (_, what, bytes) = limits.into_iter().find(|(is_exceeded, ..)| *is_exceeded)?;
-        Some(format!(
-            "The recording stopped because {what} exceed {} MiB. The cluster keeps serving; start a new one to record again.",
-            bytes >> 20
-        ))
+        limits.into_iter().find_map(|(is_exceeded, limit)| is_exceeded.then_some(limit))
     }
 }
 
@@ -126,15 +142,15 @@ impl Cluster {
         let Some(recorder) = self.recorder.as_ref().filter(|recorder| recorder.is_active()) else { return };
         let stopped = recorder.exceeded_limit(self.lab.disk_usage().1);
         if stopped.is_some() || self.lab.world().now() >= recorder.reported_at + STATUS_INTERVAL {
-            if let Some(reason) = &stopped {
-                self.events.push(Event::RecordingStopped(reason.clone()));
+            if let Some(limit) = stopped {
+                self.events.push(Event::RecordingStopped(limit.to_message().to_string()));
                 self.mark_findings_incomplete(FindingCause::RecordingStopped);
             }
             self.record_status(stopped);
         }
     }
 
-    pub(super) fn record_status(&mut self, stopped: Option<String>) -> Option<()> {
+    pub(super) fn record_status(&mut self, stopped: Option<RecordingLimit>) -> Option<()> {
         let (world, faults, is_last) = (self.lab.world(), self.faults(), stopped.is_some());
         let before_next = world.next_at().map_or(self.clock, |next| Instant(next.0.saturating_sub(1)));
         let at = self.clock.min(before_next).max(world.now());

@@ -2,10 +2,11 @@
 
 use crate::experiment::reader::DEFAULT_APIS;
 use crate::experiment::{
-    BadConfig, Cluster, Experiment, Focus, Links, Opening, Role, ServerNode, Text, simulated_address,
+    Cluster, Experiment, Focus, InvalidConfig, Links, Opening, Role, ServerNode, Text, simulated_address,
 };
 use crate::gateway::gateway_address;
 use crate::lab::{FIXED_NODE_KEYS, Lab};
+use crate::message::message;
 use crate::node::Duration;
 use crate::ordered::BTreeMap;
 use crate::sim::{LinkSpec, ProcessSpec, WorldSetup};
@@ -53,16 +54,16 @@ pub struct Setup {
 }
 
 impl Setup {
-    pub(crate) fn lab(&self) -> Result<Lab, BadConfig> {
+    pub(crate) fn lab(&self) -> Result<Lab, InvalidConfig> {
         let world = WorldSetup { seed: self.seed, epoch_ms: self.start_time, link: LINK };
         let server_spec = |host: &str| ProcessSpec { flush_delay: FLUSH_DELAY, ..ProcessSpec::named(host) };
         Lab::with_world(self.experiment()?.into(), world, server_spec)
     }
 
     /// An experiment with only the nodes. The controller is a node of its own, so that any set of brokers can fail.
-    pub(crate) fn experiment(&self) -> Result<Experiment, BadConfig> {
+    pub(crate) fn experiment(&self) -> Result<Experiment, InvalidConfig> {
         if let Some(key) = FIXED_NODE_KEYS.iter().chain(&LISTENER_KEYS).find(|key| self.config.contains_key(**key)) {
-            return Err(BadConfig { of: "config".to_owned(), why: format!("the cluster sets {key} itself") });
+            return Err(InvalidConfig::new("config", message!("embedded-fixed-key", key)));
         }
         let mut config = self.defaults();
         config.extend(self.config.clone());

@@ -8,6 +8,7 @@ use crate::gateway::real_client::shown_client_id;
 use crate::gateway::{Gateway, GatewayInput, HostInput, UNREAD_BYTES_MAX};
 use crate::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
 use crate::lab::Lab;
+use crate::message::Message;
 use crate::node::{CloseReason, Instant};
 use crate::sim::ProcessId;
 use crate::wire::frame::{FRAME_BYTES_MAX, FrameSplitter, without_prefix};
@@ -59,13 +60,13 @@ fn topic_name(lab: &Lab, id: Uuid) -> Option<String> {
 
 impl Cluster {
     /// Adds a fault for the requests from the host's sockets, and returns its id.
-    pub fn inject(&mut self, fault: RequestFault) -> Result<u32, String> {
+    pub(crate) fn inject_request_fault(&mut self, fault: RequestFault) -> Result<u32, Message> {
         let id = self.interceptor.inject(fault, &self.broker_processes().map(|(id, _)| id).collect::<Vec<_>>())?;
         self.record_status(None);
         Ok(id)
     }
 
-    pub fn cancel_fault(&mut self, id: u32) -> Result<(), String> {
+    pub(crate) fn cancel_request_fault(&mut self, id: u32) -> Result<(), Message> {
         // The page tells a cancellation from a last hit by the difference between two statuses.
         self.record_status(None);
         self.interceptor.cancel(id)?;

@@ -6,8 +6,7 @@ pub(crate) mod real_client;
 
 use serde::{Deserialize, Serialize};
 
-pub(crate) use self::journal::Cursor;
-pub(crate) use self::journal::{Entry, EntryKind, Journal, SharedJournal};
+pub(crate) use self::journal::{Cursor, Entry, EntryKind, Journal, SharedJournal};
 pub(crate) use self::process::{GATEWAY_LISTENER, Gateway, GatewayInput, UNREAD_BYTES_MAX, gateway_address};
 pub use self::process::{SocketEvent, SocketId};
 use crate::experiment::Client;

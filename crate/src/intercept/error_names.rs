@@ -1,6 +1,8 @@
 //! Reads an error as Kafka or one of its clients names it.
 
 use super::pairs;
+use crate::message::{Message, message};
+use crate::spelling::excerpt;
 use crate::wire::ErrorCode;
 
 /// Where librdkafka 2.16, kafkajs 2.2 or kafka-python has other words than Kafka.
@@ -22,14 +24,15 @@ const ALIASES: [(&str, ErrorCode); 14] = [
 ];
 
 /// A number, or a name in any case: Kafka's, that of the Java exception, or an alias.
-pub(super) fn error_code(text: &str) -> Result<i16, String> {
+pub(super) fn error_code(text: &str) -> Result<i16, Message> {
     let names = || ErrorCode::errors().map(|error| (error.name(), error));
     let classes = ErrorCode::errors().map(|error| (error.exception_class(), error));
     let wanted = normalize(text);
     let found = names().chain(classes).chain(ALIASES).find(|(name, _)| normalize(name) == wanted);
     found.map(|(_, error)| error.0).or(text.parse().ok()).ok_or_else(|| {
         let names: Vec<&str> = names().map(|(name, _)| name).collect();
-        format!("{}; use Kafka's name or code, such as REQUEST_TIMED_OUT or 7", pairs::unknown("error", text, &names))
+        let problem = pairs::with_hint(message!("intercept-unknown-error", name = excerpt(text)), text, &names);
+        message!("intercept-with-error-examples", problem)
     })
 }
 

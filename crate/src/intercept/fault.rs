@@ -1,15 +1,16 @@
 //! The description of a request fault, and its text form.
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
 
 use super::error_names::error_code;
 use super::filter::{self, RequestFilter};
 use super::pairs::{self, Pairs};
+use crate::message::{Message, message};
 use crate::network::error_injection::error_response_apis;
 use crate::node::Duration;
 use crate::sim::{FrameAction, Verb};
+use crate::spelling::excerpt;
 use crate::wire::{ApiKey, ErrorCode};
 
 const KINDS: [&str; 4] = [Verb::CutBefore.name(), Verb::CutAfter.name(), Verb::Hold.name(), Verb::Error.name()];
@@ -104,7 +105,7 @@ impl RequestFault {
         Self { times: None, ..self }
     }
 
-    pub(crate) fn from_pairs(pairs: &BTreeMap<String, String>) -> Result<Self, String> {
+    pub(crate) fn from_pairs(pairs: &Pairs) -> Result<Self, Message> {
         pairs::check_keys(pairs, &[&KEYS[..], &filter::KEYS].concat())?;
         let times = match pairs.get("times") {
             Some(times) if times == UNLIMITED => None,
@@ -117,42 +118,44 @@ impl RequestFault {
     }
 
     /// Fails if the fault could never have an effect.
-    pub(super) fn validate(&self) -> Result<(), String> {
+    pub(super) fn validate(&self) -> Result<(), Message> {
         self.filter.validate()?;
         match self.action {
             _ if self.times == Some(0) => Err(invalid_times()),
             action if action.span().as_ms() > SPAN_MS_MAX => {
-                Err(format!("`ms` must be at most {SPAN_MS_MAX} (an hour)"))
+                Err(message!("intercept-span-too-long", max = SPAN_MS_MAX))
             }
-            FrameAction::Hold(Duration::ZERO) => Err("a `hold` fault needs `ms`, a delay of at least 1".to_owned()),
+            FrameAction::Hold(Duration::ZERO) => Err(message!("intercept-missing-delay")),
             FrameAction::Error(code) if !ErrorCode::errors().any(|error| error.0 == code) => {
-                Err(format!("{code} is not the code of an error; use a name such as NOT_LEADER_OR_FOLLOWER"))
+                Err(message!("intercept-invalid-code", code))
             }
             FrameAction::Error(_) if !error_response_apis().any(|api| self.filter.api == Some(api)) => {
                 let apis: Vec<&str> = error_response_apis().map(ApiKey::name).collect();
-                Err(format!("an `error` fault needs `api` to be one of {}", apis.join(", ")))
+                Err(message!("intercept-missing-api", apis = apis.join(", ")))
             }
             _ => Ok(()),
         }
     }
 }
 
-fn invalid_times() -> String {
-    format!("`times` must be a whole number from 1 to {}, or {UNLIMITED}", i32::MAX)
+fn invalid_times() -> Message {
+    message!("intercept-invalid-times", max = i32::MAX, unlimited = UNLIMITED)
 }
 
-fn read_action(pairs: &Pairs) -> Result<FrameAction, String> {
-    let with_kinds = |problem: &str| format!("{problem}; the kinds are {}", KINDS.join(", "));
-    let kind = pairs.get("kind").ok_or_else(|| with_kinds("a fault needs a `kind`"))?;
+fn read_action(pairs: &Pairs) -> Result<FrameAction, Message> {
+    let with_kinds = |problem: Message| message!("intercept-with-kinds", problem, kinds = KINDS.join(", "));
+    let kind = pairs.get("kind").ok_or_else(|| with_kinds(message!("intercept-missing-kind")))?;
     let verb = Verb::named(kind).filter(|verb| KINDS.contains(&verb.name()));
-    let verb = verb.ok_or_else(|| with_kinds(&pairs::unknown("kind of fault", kind, &KINDS)))?;
+    let verb = verb.ok_or_else(|| {
+        with_kinds(pairs::with_hint(message!("intercept-unknown-kind", name = excerpt(kind)), kind, &KINDS))
+    })?;
     let ms = pairs::number(pairs, "ms")?;
     match (verb.on_frame(Duration::from_ms(ms.unwrap_or(0).into())), pairs.get("error")) {
         (Some(action), None) => Ok(action),
-        (Some(_), Some(_)) => Err(format!("a `{kind}` fault takes no `error`; use the kind `error`")),
-        (None, _) if ms.is_some() => Err("an `error` fault takes no `ms`; use the kind `hold` for a delay".to_owned()),
+        (Some(_), Some(_)) => Err(message!("intercept-unexpected-error", kind)),
+        (None, _) if ms.is_some() => Err(message!("intercept-unexpected-delay")),
         (None, Some(error)) => error_code(error).map(FrameAction::Error),
-        (None, None) => Err("an `error` fault needs `error`, a name such as NOT_LEADER_OR_FOLLOWER".to_owned()),
+        (None, None) => Err(message!("intercept-missing-error")),
     }
 }
 
@@ -163,7 +166,9 @@ impl FromStr for RequestFault {
         let text = text.trim();
         let starts_with_kind = !text.is_empty() && !pairs::first_word(text).contains('=');
         let key = if starts_with_kind { "kind=" } else { "" };
-        Self::from_pairs(&pairs::parse(&format!("{key}{text}"))?)
+        pairs::parse(&format!("{key}{text}"))
+            .and_then(|pairs| Self::from_pairs(&pairs))
+            .map_err(|error| error.to_string())
     }
 }
 

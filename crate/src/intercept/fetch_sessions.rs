@@ -1,10 +1,10 @@
 //! Tracks the partitions of fetch sessions (KIP-227) and share sessions, whose requests list only those that changed.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::log::Entry;
 use crate::network::error_injection::Partitions;
+use crate::ordered::BTreeMap;
 use crate::wire::messages::fetch::{FetchRequest, FetchResponse};
 use crate::wire::messages::share::fetch::{ShareFetchRequest, ShareFetchResponse};
 use crate::wire::{ApiKey, Uuid};

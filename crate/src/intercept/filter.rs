@@ -1,12 +1,12 @@
 //! Selects requests, for a fault or from the log.
 
-use std::collections::BTreeMap;
 use std::str::FromStr;
 
 use super::TopicNames;
 use super::log::Entry;
 use super::pairs::{self, Pairs};
 use super::resources::{ResourceType, Resources, topic_name};
+use crate::message::{Message, message};
 use crate::network::error_injection::Partitions;
 use crate::spelling::excerpt;
 use crate::wire::ApiKey;
@@ -59,7 +59,7 @@ impl RequestFilter {
         Self { broker: Some(broker), ..self }
     }
 
-    pub(crate) fn from_pairs(pairs: &BTreeMap<String, String>) -> Result<Self, String> {
+    pub(crate) fn from_pairs(pairs: &Pairs) -> Result<Self, Message> {
         pairs::check_keys(pairs, &KEYS)?;
         let filter = Self::read(pairs)?;
         filter.validate()?;
@@ -67,7 +67,7 @@ impl RequestFilter {
     }
 
     /// Ignores other keys than its own.
-    pub(super) fn read(pairs: &Pairs) -> Result<Self, String> {
+    pub(super) fn read(pairs: &Pairs) -> Result<Self, Message> {
         Ok(Self {
             api: pairs.get("api").map(|name| api_named(name)).transpose()?,
             topic: pairs.get("topic").cloned(),
@@ -79,11 +79,10 @@ impl RequestFilter {
     }
 
     /// Fails if no valid request can match.
-    pub(crate) fn validate(&self) -> Result<(), String> {
+    pub(crate) fn validate(&self) -> Result<(), Message> {
         let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
         if let Some(topic) = self.topic.as_ref().filter(|topic| topic.is_empty() || !topic.bytes().all(is_legal)) {
-            let topic = excerpt(topic);
-            return Err(format!("`topic` must be one name of ASCII letters, digits, `.`, `_` and `-`, not `{topic}`"));
+            return Err(message!("intercept-invalid-topic", topic = excerpt(topic)));
         }
         if let Some(partition @ ..0) = self.partition {
             return Err(pairs::invalid_number("partition", &partition.to_string()));
@@ -91,7 +90,7 @@ impl RequestFilter {
         let Some(api) = self.api else { return Ok(()) };
         let name = api.name();
         if api.api().and_then(|api| api.served(ListenerKind::Broker)).is_none() {
-            return Err(format!("brokers do not serve {name} requests, so none can match"));
+            return Err(message!("intercept-unserved-api", name));
         }
         for (key, is_given, resource) in [
             ("topic", self.topic.is_some(), ResourceType::Topic),
@@ -99,9 +98,7 @@ impl RequestFilter {
             ("group", self.group.is_some(), ResourceType::Group),
         ] {
             if is_given && !resource.occurs_in(api) {
-                return Err(format!(
-                    "{name} requests have no {key}, so none can match; use `clientId` instead of `{key}`"
-                ));
+                return Err(message!("intercept-absent-resource", name, key));
             }
         }
         Ok(())
@@ -137,13 +134,14 @@ impl FromStr for RequestFilter {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        Self::from_pairs(&pairs::parse(text)?)
+        pairs::parse(text).and_then(|pairs| Self::from_pairs(&pairs)).map_err(|error| error.to_string())
     }
 }
 
-fn api_named(name: &str) -> Result<ApiKey, String> {
+fn api_named(name: &str) -> Result<ApiKey, Message> {
     api::all().iter().find(|api| api.name == name).map(|api| api.key).ok_or_else(|| {
         let names: Vec<&str> = api::all().iter().map(|api| api.name).collect();
-        format!("{}; use Kafka's name, such as Produce or OffsetCommit", pairs::unknown("API", name, &names))
+        let problem = pairs::with_hint(message!("intercept-unknown-api", name = excerpt(name)), name, &names);
+        message!("intercept-with-api-examples", problem)
     })
 }

@@ -1,13 +1,12 @@
 //! An entry of the request log, decoded.
 
-use std::collections::BTreeSet;
-
 use bytes::Bytes;
 use serde_json::Value;
 
 use super::TopicNames;
 use super::log::Entry;
 use super::resources::{Resources, topic_name};
+use crate::ordered::BTreeSet;
 use crate::sim::Verb;
 use crate::wire::json::body_to_json;
 use crate::wire::schema::Kind;

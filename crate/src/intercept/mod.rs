@@ -10,15 +10,18 @@ mod filter;
 mod log;
 mod logged_request;
 mod pairs;
+mod pending;
 mod resources;
 
 use std::cell::LazyCell;
-use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
 
+use crate::message::{Message, message};
 use crate::network::error_injection::{Partitions, Scope};
+use crate::ordered::BTreeMap;
 use crate::sim::FrameAction;
+use crate::sorting::SharedSort;
 use crate::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
 
 use self::fetch_sessions::FetchSessions;
@@ -28,6 +31,7 @@ use self::resources::Resources;
 pub use self::fault::RequestFault;
 pub use self::filter::RequestFilter;
 pub use self::logged_request::{LoggedRequest, RequestOutcome};
+pub(crate) use self::pending::PendingRequests;
 
 /// Looks up the name of a topic by its id.
 pub(crate) type TopicNames<'a> = &'a dyn Fn(Uuid) -> Option<String>;
@@ -69,8 +73,7 @@ struct InjectedFault {
 
 #[derive(Default)]
 struct Connection {
-    /// Requests without a response yet, oldest first.
-    pending: VecDeque<Entry>,
+    pending: PendingRequests<Entry>,
     /// A fault is closing the connection, so later requests do not reach the broker.
     is_cut: bool,
 }
@@ -88,11 +91,11 @@ pub(crate) struct Interceptor {
 
 impl Interceptor {
     /// Returns the fault's id. Fails if no request to one of `brokers` could match it.
-    pub fn inject(&mut self, fault: RequestFault, brokers: &[i32]) -> Result<u32, String> {
+    pub fn inject(&mut self, fault: RequestFault, brokers: &[i32]) -> Result<u32, Message> {
         fault.validate()?;
         if let Some(broker) = fault.filter.broker.filter(|broker| !brokers.contains(broker)) {
             let brokers: Vec<String> = brokers.iter().map(i32::to_string).collect();
-            return Err(format!("there is no broker {broker}; the brokers are {}", brokers.join(", ")));
+            return Err(message!("intercept-unknown-broker", broker, brokers = brokers.join(", ")));
         }
         let id = self.faults.len() as u32 + 1;
         let status = FaultStatus { id, text: fault.to_string(), hits: 0, active: true };
@@ -101,9 +104,9 @@ impl Interceptor {
     }
 
     /// Does nothing to a fault that is no longer active.
-    pub fn cancel(&mut self, id: u32) -> Result<(), String> {
+    pub fn cancel(&mut self, id: u32) -> Result<(), Message> {
         let found = self.faults.iter_mut().find(|injected| injected.status.id == id);
-        found.ok_or_else(|| format!("there is no fault {id}"))?.status.active = false;
+        found.ok_or_else(|| message!("intercept-unknown-fault", id))?.status.active = false;
         Ok(())
     }
 
@@ -142,7 +145,7 @@ impl Interceptor {
         if is_dropped {
             self.log.push(entry, RequestOutcome::Disconnected);
         } else if expects_response {
-            connection.pending.push_back(entry);
+            connection.pending.push(entry.request.correlation_id(), entry);
         } else {
             self.log.push(entry, RequestOutcome::NoResponse);
         }
@@ -152,8 +155,7 @@ impl Interceptor {
     /// Logs a response that reaches the client.
     pub fn on_response(&mut self, conn: u64, frame: &Bytes) {
         let Some(Connection { pending, .. }) = self.connections.get_mut(&conn) else { return };
-        let index = pending.iter().position(|entry| frame.starts_with(&entry.request.correlation_id().to_be_bytes()));
-        let Some(mut entry) = index.and_then(|index| pending.remove(index)) else { return };
+        let Some(mut entry) = pending.complete(frame) else { return };
         entry.response = Some(unshared(frame));
         self.fetch_sessions.on_response(&entry);
         self.log.push(entry, RequestOutcome::Responded);
@@ -164,17 +166,17 @@ impl Interceptor {
     }
 
     pub fn on_close(&mut self, conn: u64) {
-        for entry in self.connections.remove(&conn).unwrap_or_default().pending {
+        for entry in self.connections.remove(&conn).unwrap_or_default().pending.into_requests() {
             self.log.push(entry, RequestOutcome::Disconnected);
         }
     }
 
     /// The matching requests, oldest first.
     pub fn requests(&self, filter: &RequestFilter, topic_names: TopicNames<'_>) -> Vec<LoggedRequest> {
-        let pending = self.connections.values().flat_map(|connection| &connection.pending);
+        let pending = self.connections.values().flat_map(|connection| connection.pending.iter());
         let mut entries: Vec<&Entry> =
             self.log.entries().chain(pending).filter(|entry| filter.matches_header(entry)).collect();
-        entries.sort_unstable_by_key(|entry| entry.ordinal);
+        entries.shared_sort_by_key(|entry| entry.ordinal);
         let decode = |entry| {
             let resources = Resources::of(entry);
             filter.select(&resources, topic_names).map(|_| LoggedRequest::of(entry, resources, topic_names))

@@ -1,23 +1,22 @@
 //! `KEY=VALUE` pairs, the form in which every host passes a fault or a filter. A quoted value is a JSON string.
 
-use std::collections::BTreeMap;
-
+use crate::message::{Message, message};
+use crate::ordered::BTreeMap;
 use crate::pasted::Pasted;
-use crate::spelling::{did_you_mean, excerpt};
+use crate::spelling::excerpt;
 
 pub(super) type Pairs = BTreeMap<String, String>;
 
-pub(super) fn parse(text: &str) -> Result<Pairs, String> {
+pub(super) fn parse(text: &str) -> Result<Pairs, Message> {
     let mut pairs = Pairs::new();
     let mut rest = text.trim();
     while !rest.is_empty() {
         let word = first_word(rest);
-        let (key, _) = word.split_once('=').ok_or_else(|| format!("expected KEY=VALUE, found `{}`", excerpt(word)))?;
-        let (value, after) = split_value(&rest[key.len() + 1..]).ok_or_else(|| {
-            format!("the quoted value of `{}` must be a JSON string, such as \"my app\"", excerpt(key))
-        })?;
+        let (key, _) = word.split_once('=').ok_or_else(|| message!("intercept-expected-pair", word = excerpt(word)))?;
+        let (value, after) = split_value(&rest[key.len() + 1..])
+            .ok_or_else(|| message!("intercept-invalid-quotes", key = excerpt(key)))?;
         if pairs.insert(key.to_owned(), value).is_some() {
-            return Err(format!("`{}` is given twice", excerpt(key)));
+            return Err(message!("intercept-duplicate-key", key = excerpt(key)));
         }
         rest = after.trim_start();
     }
@@ -53,24 +52,22 @@ pub(super) fn quote(value: &str) -> String {
     }
 }
 
-pub(super) fn check_keys(pairs: &Pairs, keys: &[&str]) -> Result<(), String> {
-    match pairs.keys().find(|key| !keys.contains(&key.as_str())) {
-        Some(key) => Err(format!("{}; the keys are {}", unknown("key", key, keys), keys.join(", "))),
-        None => Ok(()),
+pub(super) fn check_keys(pairs: &Pairs, keys: &[&str]) -> Result<(), Message> {
+    let Some(key) = pairs.keys().find(|key| !keys.contains(&key.as_str())) else { return Ok(()) };
+    let problem = with_hint(message!("intercept-unknown-key", name = excerpt(key)), key, keys);
+    Err(message!("intercept-with-keys", problem, keys = keys.join(", ")))
+}
+
+/// Adds the likely reason why a word is not among `known`.
+pub(super) fn with_hint(problem: Message, word: &str, known: &[&str]) -> Message {
+    match Pasted::find(word) {
+        Some(pasted) => message!("intercept-has-pasted", problem, pasted),
+        None => problem.suggesting(word, known.iter().copied()),
     }
 }
 
-/// The message for a word that is not among `known`.
-pub(super) fn unknown(what: &str, word: &str, known: &[&str]) -> String {
-    let hint = match Pasted::find(word) {
-        Some(pasted) => format!(" (it has {pasted})"),
-        None => did_you_mean(word, known.iter().copied()),
-    };
-    format!("there is no {what} `{}`{hint}", excerpt(word))
-}
-
 /// A number that also fits an `i32`. `None` if the key is absent.
-pub(super) fn number(pairs: &Pairs, key: &str) -> Result<Option<u32>, String> {
+pub(super) fn number(pairs: &Pairs, key: &str) -> Result<Option<u32>, Message> {
     let Some(text) = pairs.get(key) else { return Ok(None) };
     match text.parse::<i32>().map(u32::try_from) {
         Ok(Ok(number)) => Ok(Some(number)),
@@ -78,6 +75,6 @@ pub(super) fn number(pairs: &Pairs, key: &str) -> Result<Option<u32>, String> {
     }
 }
 
-pub(super) fn invalid_number(key: &str, text: &str) -> String {
-    format!("`{key}` must be a whole number from 0 to {}, not `{}`", i32::MAX, excerpt(text))
+pub(super) fn invalid_number(key: &str, text: &str) -> Message {
+    message!("intercept-invalid-number", key, max = i32::MAX, text = excerpt(text))
 }

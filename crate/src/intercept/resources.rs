@@ -1,11 +1,10 @@
 //! The topics, partitions and groups that a request refers to. They are found by field name, so no API needs code of
 //! its own.
 
-use std::collections::BTreeSet;
-
 use super::TopicNames;
 use super::log::Entry;
 use crate::network::error_injection::Partitions;
+use crate::ordered::BTreeSet;
 use crate::wire::schema::{Kind, Type};
 use crate::wire::tree::{self, Label, Leaf};
 use crate::wire::{ApiKey, Uuid, messages};

@@ -11,7 +11,7 @@ const CLEAN_SHUTDOWN: &str = ".kafka_cleanshutdown";
 const PARTITION_METADATA: &str = "partition.metadata";
 
 /// What [`DirectoryError::Malformed`] expects of a `meta.properties` of version 0.
-pub(crate) const NOT_ZOOKEEPER: &str = "version=1, but found version=0: this directory belongs to a Kafka in ZooKeeper \
+const NOT_ZOOKEEPER: &str = "version=1, but found version=0: this directory belongs to a Kafka in ZooKeeper \
     mode. Like Kafka 4, steplog reads only KRaft directories. Migrate the cluster with Kafka 3.9 first, or choose another \
     directory with --set log.dirs=DIR.";
 
@@ -86,6 +86,12 @@ impl MetaProperties {
         }))
     }
 
+    /// Whether the directory belongs to a Kafka in ZooKeeper mode, for which [`MetaProperties::read`] fails.
+    pub(crate) fn is_of_zookeeper(disk: &mut dyn Disk, prefix: &str) -> bool {
+        let text = read_optional(disk, &format!("{prefix}{META_PROPERTIES}"));
+        matches!(text, Ok(Some(text)) if value_of(&text, '=', "version") == Some("0"))
+    }
+
     /// Formats the directory. Keys are sorted and Kafka's comment with the time is left out, so that equal
     /// directories have equal bytes.
     pub fn write(&self, disk: &mut dyn Disk, prefix: &str) -> Result<(), DiskError> {
@@ -134,14 +140,37 @@ impl PartitionMetadata {
     }
 }
 
-/// Whether an existing path is a file, or a directory with contents of which none belongs to a log.
-pub(crate) fn is_foreign(disk: &dyn Disk, path: &str) -> bool {
-    let is_ours = |name: &String| {
-        is_log_file(name) || [PARTITION_METADATA, LEADER_EPOCH_CHECKPOINT].iter().any(|file| name.starts_with(file))
-    };
-    !disk.exists(&format!("{path}/{PARTITION_METADATA}"))
-        && (!disk.is_directory(path)
-            || disk.list(path).is_ok_and(|names| !names.is_empty() && !names.iter().any(is_ours)))
+/// What an existing path in a log directory holds.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum PathContents {
+    /// A directory with at least one file of a log.
+    Log,
+    Empty,
+    /// A directory with only other contents.
+    Foreign,
+    File,
+    /// A directory that cannot be listed, and may be a log.
+    Unreadable(DiskError),
+}
+
+impl PathContents {
+    pub fn of(disk: &dyn Disk, path: &str) -> PathContents {
+        if disk.exists(&format!("{path}/{PARTITION_METADATA}")) {
+            return PathContents::Log;
+        }
+        if !disk.is_directory(path) {
+            return PathContents::File;
+        }
+        let is_ours = |name: &String| {
+            is_log_file(name) || [PARTITION_METADATA, LEADER_EPOCH_CHECKPOINT].iter().any(|file| name.starts_with(file))
+        };
+        match disk.list(path) {
+            Ok(names) if names.is_empty() => PathContents::Empty,
+            Ok(names) if names.iter().any(is_ours) => PathContents::Log,
+            Ok(_) => PathContents::Foreign,
+            Err(error) => PathContents::Unreadable(error),
+        }
+    }
 }
 
 /// Renames a log's file to `.deleted`, and returns the new path if there was such a file. Opening the log removes it.

@@ -21,9 +21,13 @@ pub struct LeaderEpochs {
 }
 
 impl LeaderEpochs {
+    pub(super) fn empty(directory: &str) -> LeaderEpochs {
+        LeaderEpochs { path: format!("{directory}/{LEADER_EPOCH_CHECKPOINT}"), entries: Vec::new() }
+    }
+
     /// Reads the checkpoint of a partition's directory; empty if there is none.
     pub(super) fn load(disk: &mut dyn Disk, directory: &str) -> Result<LeaderEpochs, CheckpointError> {
-        let path = format!("{directory}/{LEADER_EPOCH_CHECKPOINT}");
+        let LeaderEpochs { path, .. } = LeaderEpochs::empty(directory);
         let entries = read_entries(disk, &path, "epoch startOffset", |words| match words {
             [epoch, start] => Some(EpochEntry { epoch: epoch.parse().ok()?, start_offset: start.parse().ok()? }),
             _ => None,

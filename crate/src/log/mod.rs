@@ -37,7 +37,7 @@ pub use config::{CleanupConfig, LogConfig};
 pub use directory::{
     DirectoryError, MetaProperties, PartitionMetadata, read_clean_shutdown, remove_clean_shutdown, write_clean_shutdown,
 };
-pub(crate) use directory::{NOT_ZOOKEEPER, flush_new_files, is_foreign};
+pub(crate) use directory::{PathContents, flush_new_files};
 pub use epochs::{EpochEnd, EpochEntry, LeaderEpochs};
 pub use file_names::{
     DELETE_SUFFIX, FUTURE_SUFFIX, LOG_SUFFIX, STRAY_SUFFIX, log_directory_name, log_directory_put_aside, log_name,

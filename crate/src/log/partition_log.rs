@@ -117,8 +117,34 @@ pub struct Log {
 impl Log {
     /// Creates an empty log, or opens an existing one as after a clean shutdown.
     pub fn create(disk: &mut dyn Disk, directory: &str, config: LogConfig, now_ms: i64) -> Result<Log, LogError> {
-        let options = OpenOptions { clean_shutdown: true, recovery_point: 0, log_start_offset: 0, now_ms };
-        Log::open(disk, directory, config, options)?.run(disk).map(|(log, _)| log)
+        if !disk.list(directory)?.is_empty() {
+            let options = OpenOptions { clean_shutdown: true, recovery_point: 0, log_start_offset: 0, now_ms };
+            return Log::open(disk, directory, config, options)?.run(disk).map(|(log, _)| log);
+        }
+        let mut segment = Segment::create_new(disk, directory, 0, &config, now_ms)?;
+        segment.become_active(disk)?;
+        let mut log = Log::without_segments(directory, config, LeaderEpochs::empty(directory));
+        log.segments.insert(0, segment);
+        Ok(log)
+    }
+
+    /// All of its offsets are 0. The caller must add a segment.
+    pub(super) fn without_segments(directory: &str, config: LogConfig, leader_epochs: LeaderEpochs) -> Log {
+        Log {
+            directory: directory.to_owned(),
+            config,
+            segments: BTreeMap::new(),
+            log_start_offset: 0,
+            log_end_offset: 0,
+            recovery_point: 0,
+            leader_epochs,
+            producers: ProducerStates::default(),
+            cleanup: CleanupConfig::default(),
+            first_dirty_offset: None,
+            cleaning: None,
+            deleted_files: Vec::new(),
+            is_flushed_by_owner: false,
+        }
     }
 
     /// Starts to open a log. Recovery after a crash is incremental; see [`Recovery::step`].
@@ -408,7 +434,7 @@ impl Log {
         self.producers = ProducerStates::default();
         self.producers.end_offset = offset;
         self.producers.snapshot_offset = offset;
-        Ok(self.finish_truncation(disk)?)
+        self.finish_truncation(disk).map_err(LogError::Disk)
     }
 
     /// Rebuilds the producer state at the log end offset from the newest snapshot and the batches after it.

@@ -6,13 +6,12 @@
 
 use super::checkpoint::CheckpointError;
 use super::cleaner::complete_swaps;
-use super::config::{CleanupConfig, LogConfig};
+use super::config::LogConfig;
 use super::epochs::LeaderEpochs;
 use super::file_names::{
     INDEX_SUFFIX, LOG_SUFFIX, OFFSET_MAX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, offset_of, segment_file,
 };
 use super::partition_log::{Log, LogError};
-use super::producers::ProducerStates;
 use super::scan::{Next, Scan};
 use super::segment::{BatchSummary, Segment};
 use super::snapshot;
@@ -88,20 +87,12 @@ impl Recovery {
         config: LogConfig,
         options: OpenOptions,
     ) -> Result<Recovery, LogError> {
+        let segments = load_segments(disk, directory, &config, options.now_ms)?;
         let mut log = Log {
-            directory: directory.to_owned(),
-            segments: load_segments(disk, directory, &config, options.now_ms)?,
-            config,
+            segments,
             log_start_offset: options.log_start_offset,
-            log_end_offset: 0,
             recovery_point: options.recovery_point,
-            leader_epochs: LeaderEpochs::load(disk, directory)?,
-            producers: ProducerStates::default(),
-            cleanup: CleanupConfig::default(),
-            first_dirty_offset: None,
-            cleaning: None,
-            deleted_files: Vec::new(),
-            is_flushed_by_owner: false,
+            ..Log::without_segments(directory, config, LeaderEpochs::load(disk, directory)?)
         };
         if let Some((first, _)) = log.segments.first_key_value() {
             log.log_start_offset = log.log_start_offset.max(*first);

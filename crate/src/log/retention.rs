@@ -94,11 +94,12 @@ impl Log {
 
     /// The oldest segments, as far as they end at or below the high watermark. An empty active segment is not among them.
     fn deletable_segments(&self, high_watermark: i64) -> impl Iterator<Item = &Segment> {
-        let is_enabled = self.cleaning.is_none();
+        // A cleaning pass is reading the segments that it will replace.
+        let is_cleaning = self.cleaning.is_some();
         let ends = self.segment_base_offsets().skip(1).chain([self.log_end_offset]);
         let segments = self.segments.values().zip(ends);
         segments
-            .take_while(move |(segment, end)| is_enabled && segment.base_offset < *end && *end <= high_watermark)
+            .take_while(move |(segment, end)| !is_cleaning && segment.base_offset < *end && *end <= high_watermark)
             .map(|(segment, _)| segment)
     }
 

@@ -73,6 +73,17 @@ impl Segment {
         now_ms: i64,
     ) -> Result<Segment, DiskError> {
         Segment::remove_files(disk, directory, base_offset, "")?;
+        Segment::create_new(disk, directory, base_offset, config, now_ms)
+    }
+
+    /// As [`Segment::create`], if none of its files exists.
+    pub fn create_new(
+        disk: &mut dyn Disk,
+        directory: &str,
+        base_offset: i64,
+        config: &LogConfig,
+        now_ms: i64,
+    ) -> Result<Segment, DiskError> {
         let log = disk.open(&segment_file(directory, base_offset, LOG_SUFFIX), true)?;
         Ok(Segment::new(directory, base_offset, "", config, log, now_ms))
     }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::TopicPartition;
+use super::{AdminCommand, TopicPartition};
 
 /// What a consumer subscribes to.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,6 +59,22 @@ pub struct GroupDescription {
     /// For a share group: each partition that has a start offset, with that offset and its lag.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) share_offsets: Vec<(TopicPartition, i64, i64)>,
+}
+
+impl GroupDescription {
+    /// Each partition with its offset, and its lag if the broker reports that. Only a consumer group needs `call`.
+    pub(crate) fn offsets<E>(
+        &self,
+        group: &str,
+        call: impl FnOnce(AdminCommand) -> Result<Vec<(TopicPartition, i64)>, E>,
+    ) -> Result<Vec<(TopicPartition, i64, Option<i64>)>, E> {
+        if self.protocol == "share" {
+            let offsets = self.share_offsets.iter();
+            return Ok(offsets.map(|(partition, offset, lag)| (partition.clone(), *offset, Some(*lag))).collect());
+        }
+        let committed = call(AdminCommand::ListGroupOffsets { group: group.to_owned(), require_stable: false })?;
+        Ok(committed.into_iter().map(|(partition, offset)| (partition, offset, None)).collect())
+    }
 }
 
 /// Kafka's MemberDescription.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::broker::Broker;
 use crate::broker::lifecycle::BrokerState;
-use crate::broker::log_manager::{StartError, identify};
+use crate::broker::log_manager::{identify, in_metadata_dir};
 use crate::config::{ProcessRoles, ServerConfig};
 use crate::controller::{Answer, Controller};
 use crate::network::Context;
@@ -53,13 +53,14 @@ fn storage_failure(error: QuorumError) -> ExitReason {
 
 impl Router {
     pub fn start(cx: &mut Context<'_>, config: Arc<ServerConfig>, seed: &Rng) -> Result<Box<Router>, ExitReason> {
-        if let Some(why) = crate::raft::startup_error(cx.disk, &config).map_err(storage_failure)? {
-            return Err(ExitReason::BadDirectory(why));
+        let unreadable = |error: QuorumError| ExitReason::StorageFailed(in_metadata_dir(&config, &error.to_string()));
+        if let Some(why) = crate::raft::startup_error(cx.disk, &config).map_err(unreadable)? {
+            return Err(ExitReason::BadDirectory(in_metadata_dir(&config, &why)));
         }
         let mut rng = seed.fork("broker");
-        let (identity, log_dirs) = identify(cx.disk, &config, &mut rng).map_err(StartError::exit_reason)?;
+        let (identity, log_dirs) = identify(cx.disk, &config, &mut rng).map_err(|error| error.exit_reason(&config))?;
         let quorum = QuorumConfig::of(&config, &identity.cluster_id, identity.directory_id);
-        let quorum = Quorum::open(cx.disk, quorum, seed.fork("quorum"), cx.out.at().now).map_err(storage_failure)?;
+        let quorum = Quorum::open(cx.disk, quorum, seed.fork("quorum"), cx.out.at().now).map_err(unreadable)?;
         let ProcessRoles { broker, controller } = config.process_roles;
         let controller = controller.then(|| {
             let rng = seed.fork("controller");
@@ -170,7 +171,7 @@ impl Router {
                         coordinators.continue_loading(cx, &mut host);
                     }
                     // `SliceToken::LOAD_LOGS`, the only other token that a server emits.
-                    _ => broker.continue_loading(cx).map_err(StartError::exit_reason)?,
+                    _ => broker.continue_loading(cx).map_err(|error| error.exit_reason(&self.config))?,
                 }
             }
             Input::Tick => self.tick(cx)?,
@@ -294,7 +295,7 @@ impl Router {
         let of_broker = self.broker.as_ref().map(|broker| &broker.metadata.image);
         let image = of_broker.or(self.controller.as_ref().map(Controller::committed_image));
         let refusal = image.filter(|_| self.quorum.is_caught_up()).and_then(|image| image.acls.refusal());
-        refusal.map_or(Ok(()), |why| Err(ExitReason::BadDirectory(why)))
+        refusal.map_or(Ok(()), |why| Err(ExitReason::BadDirectory(in_metadata_dir(&self.config, &why))))
     }
 
     fn register_controller(&mut self, cx: &Context<'_>) {
@@ -311,7 +312,7 @@ impl Router {
                     && !broker.metadata.image.features.is_empty()
                     && self.quorum.is_caught_up() =>
             {
-                broker.begin_loading(cx).map_err(StartError::exit_reason)
+                broker.begin_loading(cx).map_err(|error| error.exit_reason(&self.config))
             }
             _ => Ok(()),
         }

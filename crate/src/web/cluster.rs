@@ -65,10 +65,6 @@ pub enum Selector {
     Pairs(#[tsify(type = "Record<string, string>")] BTreeMap<String, String>),
 }
 
-fn thrown(message: String) -> JsError {
-    JsError::new(&message)
-}
-
 fn to_us(ms: f64) -> u64 {
     (ms * 1000.0) as u64
 }
@@ -149,20 +145,20 @@ impl EmbeddedCluster {
 
     #[wasm_bindgen(js_name = commandBroker)]
     pub fn command_broker(&mut self, broker: i32, command: Ts<NodeCommand>) -> Result {
-        self.0.command_broker(broker, command.to_rust()?).map_err(thrown)
+        Ok(self.0.command_broker(broker, command.to_rust()?)?)
     }
 
     pub fn inject(&mut self, fault: Ts<Selector>) -> Result<u32> {
-        let fault = match fault.to_rust()? {
-            Selector::Text(text) => text.parse(),
-            Selector::Pairs(pairs) => RequestFault::from_pairs(&pairs),
+        let fault: RequestFault = match fault.to_rust()? {
+            Selector::Text(text) => text.parse()?,
+            Selector::Pairs(pairs) => RequestFault::from_pairs(&pairs)?,
         };
-        fault.and_then(|fault| self.0.inject(fault)).map_err(thrown)
+        Ok(self.0.inject_request_fault(fault)?)
     }
 
     #[wasm_bindgen(js_name = cancelFault)]
     pub fn cancel_fault(&mut self, id: u32) -> Result {
-        self.0.cancel_fault(id).map_err(thrown)
+        Ok(self.0.cancel_request_fault(id)?)
     }
 
     pub fn faults(&self) -> Result<Vec<Ts<FaultStatus>>> {
@@ -171,11 +167,11 @@ impl EmbeddedCluster {
 
     /// Each as JSON.
     pub fn requests(&self, filter: Ts<Selector>) -> Result<Vec<String>> {
-        let filter = match filter.to_rust()? {
-            Selector::Text(text) => text.parse(),
-            Selector::Pairs(pairs) => RequestFilter::from_pairs(&pairs),
+        let filter: RequestFilter = match filter.to_rust()? {
+            Selector::Text(text) => text.parse()?,
+            Selector::Pairs(pairs) => RequestFilter::from_pairs(&pairs)?,
         };
-        Ok(self.0.requests(&filter.map_err(thrown)?).iter().map(LoggedRequest::to_json).collect())
+        Ok(self.0.requests(&filter).iter().map(LoggedRequest::to_json).collect())
     }
 
     #[wasm_bindgen(js_name = requestCounts)]
@@ -190,11 +186,11 @@ impl EmbeddedCluster {
     }
 
     pub fn recording(&mut self, from: usize) -> Result<Vec<u8>> {
-        self.0.recording(from).map_err(thrown)
+        Ok(self.0.recording(from)?)
     }
 
     pub fn act(&mut self, json: &str) -> Result {
-        self.0.act(json).map_err(thrown)
+        Ok(self.0.apply_page_action(json)?)
     }
 
     pub fn groups(&self) -> Result<Vec<Ts<GroupView>>> {

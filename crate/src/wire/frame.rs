@@ -5,7 +5,7 @@ use bytes::{Bytes, BytesMut};
 /// The default of `socket.request.max.bytes`.
 pub const FRAME_BYTES_MAX: i32 = 104_857_600;
 
-const SIZE_BYTES: usize = 4;
+pub(super) const SIZE_BYTES: usize = 4;
 
 /// The most that is preallocated for a partially received frame, because the peer's size prefix is untrusted.
 const RESERVED_BYTES_MAX: usize = 1024 * 1024;

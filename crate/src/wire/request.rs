@@ -2,15 +2,13 @@
 
 use bytes::Bytes;
 
+use super::frame::{SIZE_BYTES, without_prefix};
 use super::header::{RequestHeader, decode_request_header};
 use super::messages::produce::ProduceRequest;
 use super::reader::Reader;
 use super::schema::Message;
 use super::{ApiKey, WireError, decode, encode_response};
 use crate::disk::Slice;
-
-/// The length of a frame's size prefix.
-const SIZE_BYTES: usize = 4;
 
 /// A request frame without its size prefix.
 #[derive(Debug, Clone, PartialEq)]
@@ -88,5 +86,5 @@ pub fn without_size(chunks: Vec<Slice>) -> Option<Bytes> {
             pieces.ok()?.concat().into()
         }
     };
-    (joined.len() >= SIZE_BYTES).then(|| joined.slice(SIZE_BYTES..))
+    (joined.len() >= SIZE_BYTES).then(|| without_prefix(&joined))
 }

@@ -101,6 +101,15 @@ fn a_bad_request_gets_its_reason() {
 }
 
 #[test]
+fn a_request_that_accepts_json_gets_its_error_in_both_languages() {
+    let Live { lab, .. } = &Live::start(&[]);
+    let headers = format!("{}\r\nAccept: application/json", lab.run_headers(&lab.host));
+    let (status, body) = lab.request("POST /api/live/action", &headers, r#"{"cancel":7}"#);
+    let expected = json!({ "en": "there is no fault 7", "zh": "没有编号为 7 的故障" });
+    assert_eq!((status, serde_json::from_str::<Value>(&body).unwrap()), (400, expected));
+}
+
+#[test]
 fn a_killed_broker_closes_its_port_until_it_restarts() {
     let mut live = Live::start(&[]);
     let topics = live.kcat("-L", "");

@@ -5,13 +5,17 @@ import type { IncomingMessage } from "node:http";
 import { buffer } from "node:stream/consumers";
 
 import type { Cluster } from "../cluster/cluster.js";
-import { messageOf } from "../error-message.js";
+import { textsOf } from "../error-message.js";
 import type { Reply, Routes } from "./site-server.js";
 
 export const LIVE_BROKERS = 3;
 export const LIVE_NOTICE = "Data is kept in memory, and by default only the newest 4 MiB of each partition.";
 
 const ACTION_BYTES_MAX = 64 << 10;
+const ACTION_TOO_LARGE = {
+  en: `An action has at most ${ACTION_BYTES_MAX} bytes.`,
+  zh: `一个操作最多 ${ACTION_BYTES_MAX} 字节。`,
+};
 
 export interface Live {
   cluster: Cluster;
@@ -47,30 +51,39 @@ function refusal({ method, headers }: IncomingMessage, token: string): Reply | u
   return { status: 401, body: "Open the URL that `steplog lab` printed at its start." };
 }
 
-async function recording(cluster: Cluster, { url = "" }: IncomingMessage): Promise<Reply> {
-  const from = /[?&]from=(\d+)(&|$)/.exec(url)?.[1];
+async function recording(cluster: Cluster, request: IncomingMessage): Promise<Reply> {
+  const from = /[?&]from=(\d+)(&|$)/.exec(request.url ?? "")?.[1];
   if (from === undefined || Number(from) >= 2 ** 32)
     return { status: 400, body: "Expected ?from=N, a position in the recording." };
   const { engine } = cluster.loop;
-  return unlessRefused(() => ({ status: 200, body: engine.recording(Number(from)), type: "application/octet-stream" }));
+  return unlessRefused(request, () => ({
+    status: 200,
+    body: engine.recording(Number(from)),
+    type: "application/octet-stream",
+  }));
 }
 
 async function action(cluster: Cluster, request: IncomingMessage): Promise<Reply> {
   const length = request.headers["content-length"];
   if (length === undefined) return { status: 411, body: "An action needs a Content-Length." };
-  if (Number(length) > ACTION_BYTES_MAX)
-    return { status: 413, body: `An action has at most ${ACTION_BYTES_MAX} bytes.` };
+  if (Number(length) > ACTION_BYTES_MAX) return errorReply(request, 413, ACTION_TOO_LARGE);
   const json = (await buffer(request)).toString();
-  return unlessRefused(() => {
+  return unlessRefused(request, () => {
     cluster.loop.input((engine) => engine.act(json));
     return { status: 204, body: "" };
   });
 }
 
-function unlessRefused(callEngine: () => Reply): Reply {
+function unlessRefused(request: IncomingMessage, callEngine: () => Reply): Reply {
   try {
     return callEngine();
   } catch (error) {
-    return { status: 400, body: messageOf(error) };
+    return errorReply(request, 400, error);
   }
+}
+
+/** The page accepts JSON, which has an error in every language. */
+function errorReply({ headers }: IncomingMessage, status: number, error: unknown): Reply {
+  const [texts, type] = [textsOf(error), "application/json"];
+  return headers.accept?.includes(type) ? { status, body: JSON.stringify(texts), type } : { status, body: texts.en };
 }

@@ -11,10 +11,15 @@ export type SendRequest = Extract<ClientRequest, { type: "send" }>;
 const BUFFER_BYTES = 32 << 20;
 /** A batch can allocate twice its size. The request and the broker's receive buffer are the other two. */
 const COPIES = 4;
+/** Records that are sent together share a probe up to this size, which is far below the reserve that it leaves. */
+const UNPROBED_BYTES_MAX = 256 << 10;
+/** An allowance for a waiting record's own memory, so that empty ones count too. */
+const RECORD_OVERHEAD_BYTES = 1 << 10;
 
 export class SendGuard {
   readonly #loop: EventLoop;
   #pendingBytes = 0;
+  #unprobedBytes = Infinity;
 
   constructor(loop: EventLoop) {
     this.#loop = loop;
@@ -23,14 +28,23 @@ export class SendGuard {
   async send(producer: number, request: SendRequest): Promise<Extract<ClientReply, { type: "acked" }>> {
     const data = [request.key, request.value, ...request.headers.map(({ value }) => value)];
     const bytes = data.reduce((sum, part) => sum + (part?.length ?? 0), 0);
-    const needed = bytes + COPIES * Math.min(this.#pendingBytes + bytes, BUFFER_BYTES);
-    const reason = this.#loop.engine.reasonToRejectRecord(Math.min(needed, INT32_MAX));
-    if (reason !== undefined) throw new KafkaError("PolicyViolationException", reason);
+    this.#checkMemory(bytes);
     this.#pendingBytes += bytes;
     try {
       return await this.#loop.call(producer, request, "acked");
     } finally {
       this.#pendingBytes -= bytes;
+      // The brokers have run, so the last probe is out of date.
+      this.#unprobedBytes = Infinity;
     }
+  }
+
+  #checkMemory(bytes: number): void {
+    this.#unprobedBytes += bytes + RECORD_OVERHEAD_BYTES;
+    if (this.#unprobedBytes <= UNPROBED_BYTES_MAX) return;
+    const needed = bytes + COPIES * Math.min(this.#pendingBytes + bytes, BUFFER_BYTES);
+    const reason = this.#loop.engine.reasonToRejectRecord(Math.min(needed, INT32_MAX));
+    if (reason !== undefined) throw new KafkaError("PolicyViolationException", reason);
+    this.#unprobedBytes = 0;
   }
 }

@@ -2,7 +2,7 @@
 
 import { siteUrl } from "../engine/assets.js";
 import type { UserAction } from "../engine/index.js";
-import { LocalizedError } from "../error-message.js";
+import { LocalizedError, messageOf } from "../error-message.js";
 import { labToken } from "../lab/lab-token.js";
 import { liveMessages, type LiveMessages } from "../messages/live.js";
 
@@ -39,14 +39,16 @@ export class Host {
     const unreachable = (cause: unknown): never => {
       throw new HostError("unreachable", { cause });
     };
-    const headers = { Authorization: `Bearer ${this.#token}` };
+    const headers = { Authorization: `Bearer ${this.#token}`, Accept: "application/octet-stream, application/json" };
     const options = { method: "POST", headers, body, signal: AbortSignal.timeout(TIMEOUT_MS) };
     const response = await fetch(siteUrl(`api/live/${path}`), options).catch(unreachable);
     const bytes = new Uint8Array(await response.arrayBuffer().catch(unreachable));
     if (response.status === 401) throw new HostError("wrongToken");
-    if ([404, 405].includes(response.status) || response.headers.get("Content-Type")?.startsWith("text/html"))
-      throw new HostError("notLive");
-    if (!response.ok) throw new Error(new TextDecoder().decode(bytes) || `HTTP ${response.status}`);
-    return bytes;
+    const type = response.headers.get("Content-Type") ?? "";
+    if ([404, 405].includes(response.status) || type.startsWith("text/html")) throw new HostError("notLive");
+    if (response.ok) return bytes;
+    const text = new TextDecoder().decode(bytes);
+    const error: unknown = type.startsWith("application/json") ? JSON.parse(text) : text || `HTTP ${response.status}`;
+    throw new LocalizedError((language) => messageOf(error, language));
   }
 }

@@ -19,7 +19,7 @@ pub fn cleanup_suspended_warning(topic: &str) -> String {
 
 impl LogManager {
     /// Also returns whether the topic's settings would remove records, but are suspended.
-    pub fn cleanup_config(&self, image: &MetadataImage, topic: &TopicImage) -> (CleanupConfig, bool) {
+    pub(super) fn cleanup_config(&self, image: &MetadataImage, topic: &TopicImage) -> (CleanupConfig, bool) {
         let configs = image.topic_configs(&topic.name, &self.config);
         let policy = configs.get(topic_key!("cleanup.policy" as Vec<String>));
         let has_policy = |name: &str| policy.iter().any(|policy| policy == name);

@@ -89,19 +89,19 @@ impl LogManager {
 }
 
 /// Renames whatever has the path of a new log, as Kafka does at its start. It would otherwise be deleted with the log.
-pub(super) fn vacate(cx: &mut Context<'_>, rng: &mut Rng, path: &str) -> Result<(), DiskError> {
-    if cx.disk.exists(path)
-        && let Some(directory) = renamed_path(rng, path, STRAY_SUFFIX)
-    {
+/// Returns false if the file system ignores case, and the path leads to a directory that is spelled differently.
+pub(super) fn vacate(cx: &mut Context<'_>, rng: &mut Rng, log_dir: &str, path: &str) -> Result<bool, DiskError> {
+    if !cx.disk.exists(path) {
+        return Ok(true);
+    }
+    if cx.disk.list(log_dir).is_ok_and(|names| names.iter().all(|name| name != log_name(path))) {
+        return Ok(false);
+    }
+    if let Some(directory) = renamed_path(rng, path, STRAY_SUFFIX) {
         cx.disk.rename(path, &directory)?;
         cx.out.note(Note::StrayLog { directory });
     }
-    Ok(())
-}
-
-/// Whether the file system ignores case, and the path leads to a directory that is spelled differently.
-pub(super) fn exists_in_other_case(disk: &dyn Disk, log_dir: &str, path: &str) -> bool {
-    disk.exists(path) && disk.list(log_dir).is_ok_and(|names| names.iter().all(|name| name != log_name(path)))
+    Ok(true)
 }
 
 fn renamed_path(rng: &mut Rng, path: &str, suffix: &str) -> Option<String> {

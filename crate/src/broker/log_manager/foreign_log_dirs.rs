@@ -3,7 +3,7 @@
 
 use crate::config::ServerConfig;
 use crate::disk::{Disk, DiskError};
-use crate::log::{MetaProperties, is_foreign, log_name, parse_log_directory_name};
+use crate::log::{MetaProperties, PathContents, log_name, parse_log_directory_name};
 use crate::raft::METADATA_TOPIC;
 use crate::wire::Uuid;
 
@@ -34,7 +34,7 @@ pub(crate) fn check_log_dirs(
             (None, Some((other, _))) => Some(not_formatted(&log_dir.path, &other.path)),
             (None, None) => {
                 let names = log_dir.names(disk)?;
-                names.iter().find(|name| holds_log(disk, &format!("{}{name}", log_dir.prefix))).map(|stray| {
+                names.iter().find(|name| may_be_partition(disk, &format!("{}{name}", log_dir.prefix))).map(|stray| {
                     format!(
                         "{}: there is no meta.properties, yet there is {stray}. A directory of logs must come with the \
                          meta.properties of its node.",
@@ -50,10 +50,9 @@ pub(crate) fn check_log_dirs(
     Ok(Ok(()))
 }
 
-fn holds_log(disk: &dyn Disk, path: &str) -> bool {
+fn may_be_partition(disk: &dyn Disk, path: &str) -> bool {
     parse_log_directory_name(log_name(path)).is_some()
-        && !is_foreign(disk, path)
-        && !disk.list(path).is_ok_and(|names| names.is_empty())
+        && matches!(PathContents::of(disk, path), PathContents::Log | PathContents::Unreadable(_))
 }
 
 fn check_meta_properties(

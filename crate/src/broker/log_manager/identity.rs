@@ -2,7 +2,7 @@
 
 use crate::config::ServerConfig;
 use crate::disk::{Disk, DiskError};
-use crate::log::{CheckpointError, DirectoryError, MetaProperties, NOT_ZOOKEEPER, read_clean_shutdown};
+use crate::log::{CheckpointError, DirectoryError, MetaProperties, read_clean_shutdown};
 use crate::node::{ExitReason, Rng};
 use crate::wire::Uuid;
 
@@ -21,28 +21,44 @@ pub(crate) struct Identity {
 /// Why a node does not start.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum StartError {
-    /// The directory belongs to another node or is damaged.
+    /// The directory belongs to another node. The text has its full path.
     BadDirectory(String),
+    DamagedLog {
+        directory: String,
+        text: String,
+    },
     Directory(DirectoryError),
     Checkpoint(CheckpointError),
     Disk(DiskError),
 }
 
 impl StartError {
-    pub fn exit_reason(self) -> ExitReason {
-        match self {
-            StartError::BadDirectory(text) => ExitReason::BadDirectory(text),
-            StartError::Directory(error @ DirectoryError::Malformed { .. }) => {
-                ExitReason::BadDirectory(error.to_string())
+    pub fn exit_reason(self, config: &ServerConfig) -> ExitReason {
+        let located = |path: &str, text: String| {
+            let is_full_path = config.log_dirs.iter().any(|log_dir| {
+                path.strip_prefix(log_dir.as_str()).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+            });
+            if is_full_path { text } else { in_metadata_dir(config, &text) }
+        };
+        match &self {
+            StartError::BadDirectory(text) => ExitReason::BadDirectory(text.clone()),
+            StartError::DamagedLog { directory, text } => ExitReason::BadDirectory(located(directory, text.clone())),
+            StartError::Directory(error @ DirectoryError::Malformed { path, .. }) => {
+                ExitReason::BadDirectory(located(path, error.to_string()))
             }
-            StartError::Checkpoint(error @ CheckpointError::Malformed { .. }) => {
-                ExitReason::BadDirectory(error.to_string())
+            StartError::Checkpoint(error @ CheckpointError::Malformed { path, .. }) => {
+                ExitReason::BadDirectory(located(path, error.to_string()))
             }
-            StartError::Directory(error) => ExitReason::StorageFailed(error.to_string()),
-            StartError::Checkpoint(error) => ExitReason::StorageFailed(error.to_string()),
-            StartError::Disk(error) => ExitReason::StorageFailed(error.to_string()),
+            StartError::Directory(DirectoryError::Disk(error))
+            | StartError::Checkpoint(CheckpointError::Disk(error))
+            | StartError::Disk(error) => ExitReason::StorageFailed(located(error.path(), error.to_string())),
         }
     }
+}
+
+/// Adds the metadata log's directory to an error. It is the root of the node's disk, so the paths in it are relative.
+pub(crate) fn in_metadata_dir(config: &ServerConfig, error: &str) -> String {
+    format!("in {}: {error}", config.metadata_log_dir)
 }
 
 impl From<DirectoryError> for StartError {
@@ -78,7 +94,9 @@ pub(crate) fn identify(
         let prefix = if path == metadata { String::new() } else { format!("{path}/") };
         let log_dir = LogDir { path: path.clone(), prefix, ..Default::default() };
         match MetaProperties::read(disk, &log_dir.prefix) {
-            Err(error @ DirectoryError::Malformed { expected: NOT_ZOOKEEPER, .. }) => return Err(error.into()),
+            Err(error @ DirectoryError::Malformed { .. }) if MetaProperties::is_of_zookeeper(disk, &log_dir.prefix) => {
+                return Err(error.into());
+            }
             Err(error) if path != metadata => {
                 log_dirs.failed(to_disk_error(error));
                 log_dirs.all.push(log_dir);

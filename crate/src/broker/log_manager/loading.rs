@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use crate::broker::replica::PartitionKey;
 use crate::log::{
     CheckpointError, DELETE_SUFFIX, DirectoryError, FUTURE_SUFFIX, Loaded, Log, LogError, OpenOptions,
-    PartitionMetadata, Progress, Recovery, STRAY_SUFFIX, flush_new_files, has_unique_suffix, is_foreign, log_name,
+    PartitionMetadata, PathContents, Progress, Recovery, STRAY_SUFFIX, flush_new_files, has_unique_suffix, log_name,
     parse_log_directory_name, remove_clean_shutdown,
 };
 use crate::metadata::MetadataImage;
@@ -53,17 +53,16 @@ struct Opening {
 /// The startup error for a log that cannot be opened. The operator must decide whether to give up the batches after the
 /// damage.
 fn to_start_error(directory: &str, error: LogError) -> StartError {
-    match error {
-        LogError::Disk(error) => StartError::Disk(error),
-        LogError::Corrupt { error: BatchError::Magic { magic: 0 | 1 }, .. } => {
-            StartError::BadDirectory(format!("{directory}/{error}"))
-        }
-        error @ (LogError::Corrupt { .. } | LogError::Damaged { .. }) => StartError::BadDirectory(format!(
+    let text = match error {
+        LogError::Disk(error) => return StartError::Disk(error),
+        LogError::Corrupt { error: BatchError::Magic { magic: 0 | 1 }, .. } => format!("{directory}/{error}"),
+        LogError::Corrupt { .. } | LogError::Damaged { .. } => format!(
             "{directory}/{error}. The last stop was clean, so this is damage, and nothing was cut; started once more, \
              this node takes it for a crash and cuts the log there."
-        )),
-        error => StartError::BadDirectory(error.to_string()),
-    }
+        ),
+        error => error.to_string(),
+    };
+    StartError::DamagedLog { directory: directory.to_owned(), text }
 }
 
 impl LogManager {
@@ -107,7 +106,7 @@ impl LogManager {
                 None if has_unique_suffix(&name, DELETE_SUFFIX) || has_unique_suffix(&name, FUTURE_SUFFIX) => {
                     self.delete_later(image, cx.now(), path, None);
                 }
-                None => self.ignore(cx, &path),
+                None => self.ignore(&path, &PathContents::of(cx.disk, &path)),
             }
         }
         Ok(())
@@ -115,9 +114,9 @@ impl LogManager {
 
     /// Leaves a path in a log directory as it is. Kafka refuses to start beside a directory that it does not know.
     #[cfg_attr(target_arch = "wasm32", expect(unused_variables))]
-    fn ignore(&mut self, cx: &Context<'_>, path: &str) {
+    fn ignore(&mut self, path: &str, contents: &PathContents) {
         #[cfg(not(target_arch = "wasm32"))]
-        if cx.disk.is_directory(path) && cx.disk.list(path).is_ok_and(|names| !names.is_empty()) {
+        if matches!(contents, PathContents::Log | PathContents::Foreign) {
             self.loading.report.ignored_directories.push(path.to_owned());
         }
     }
@@ -199,8 +198,9 @@ impl LogManager {
         directory: &str,
     ) -> Result<Option<Opening>, LogError> {
         let Some((topic, partition)) = parse_log_directory_name(log_name(directory)) else { return Ok(None) };
-        if is_foreign(cx.disk, directory) {
-            self.ignore(cx, directory);
+        let contents = PathContents::of(cx.disk, directory);
+        if matches!(contents, PathContents::Foreign | PathContents::File) {
+            self.ignore(directory, &contents);
             return Ok(None);
         }
         let Some(log_dir) = self.dirs.of(directory) else { return Ok(None) };
@@ -215,11 +215,11 @@ impl LogManager {
             // A log without an id was being created when its broker crashed.
             Ok(None) => {
                 let known = image.topic_ids.get(&topic).copied();
-                if known.is_none() && cx.disk.list(directory)?.is_empty() {
-                    return Ok(None);
-                }
-                if let Some(id) = known {
-                    PartitionMetadata { topic_id: id.to_string() }.write(cx.disk, directory)?;
+                match (known, &contents) {
+                    (Some(id), _) => PartitionMetadata { topic_id: id.to_string() }.write(cx.disk, directory)?,
+                    (None, PathContents::Empty) => return Ok(None),
+                    (None, PathContents::Unreadable(error)) => return Err(error.clone().into()),
+                    (None, _) => {}
                 }
                 known
             }
@@ -232,7 +232,7 @@ impl LogManager {
         };
         // A user's copy of a partition, under another name, must not take the original's place.
         if topic_id.and_then(|id| image.topic_by_id(id)).is_some_and(|original| original.name != topic) {
-            self.ignore(cx, directory);
+            self.ignore(directory, &contents);
             return Ok(None);
         }
         let config = self.topic_config(image, &topic);

@@ -9,6 +9,7 @@ mod identity;
 mod load_report;
 mod loading;
 mod log_dirs;
+mod topic_settings;
 
 use std::sync::Arc;
 
@@ -21,16 +22,17 @@ use crate::ordered::BTreeMap;
 use crate::record::TimestampType;
 use crate::wire::Uuid;
 
-use self::deletion::{Deletions, exists_in_other_case, vacate};
+use self::deletion::{Deletions, vacate};
 use self::loading::Loading;
 use super::replica::PartitionKey;
 
 pub use cleanup_config::cleanup_suspended_warning;
-pub(crate) use identity::{Identity, StartError, identify, random_uuid};
+pub(crate) use identity::{Identity, StartError, identify, in_metadata_dir, random_uuid};
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use load_report::LoadReport;
 pub(crate) use loading::LOGS_PER_SLICE;
 pub(crate) use log_dirs::{Checkpoint, LogDir, LogDirs};
+pub(crate) use topic_settings::TopicSettings;
 
 #[derive(Clone)]
 pub(crate) struct LogManager {
@@ -42,6 +44,7 @@ pub(crate) struct LogManager {
     /// Loaded at start-up and not yet claimed by a partition.
     loaded_logs: BTreeMap<PartitionKey, Log>,
     deletions: Deletions,
+    last_settings: Option<TopicSettings>,
 }
 
 /// Whether the metadata assigns a partition to a broker.
@@ -58,6 +61,7 @@ impl LogManager {
             loading: Loading::default(),
             loaded_logs: BTreeMap::new(),
             deletions: Deletions::default(),
+            last_settings: None,
         }
     }
 
@@ -73,9 +77,8 @@ impl LogManager {
         topic: &str,
         key: PartitionKey,
         assigned_dir: Option<Uuid>,
-        config: &TopicConfig,
+        log_config: LogConfig,
     ) -> Result<Option<Log>, LogError> {
-        let log_config = self.log_config(image, config);
         if let Some(mut log) = self.loaded_logs.remove(&key) {
             log.update_config(log_config);
             return Ok(Some(log));
@@ -87,13 +90,13 @@ impl LogManager {
             return Ok(None);
         }
         let directory = log_dir.directory_of(topic, key.1);
-        if exists_in_other_case(cx.disk, log_dir.directory(), &directory) {
+        let vacated = vacate(cx, &mut self.rng, log_dir.directory(), &directory);
+        if vacated == Ok(false) {
             log_dir.lost.insert(key);
             cx.out.note(Note::LogNameTaken { directory });
             return Ok(None);
         }
-        let vacated = vacate(cx, &mut self.rng, &directory).map_err(LogError::from);
-        let created = vacated.and_then(|()| {
+        let created = vacated.map_err(LogError::from).and_then(|_| {
             let log = Log::create(cx.disk, &directory, log_config, cx.out.at().now.wall_ms)?;
             PartitionMetadata { topic_id: key.0.to_string() }.write_deferred(cx.disk, &directory)?;
             Ok(log)

@@ -3,6 +3,7 @@
 //! Kafka checks every log at fixed intervals. The checks here happen at the same instants, but a timer is set only for
 //! the first one that can find work, so an idle broker is not woken.
 
+use crate::broker::log_manager::TopicSettings;
 use crate::config::{BrokerConfigs, ServerConfig, broker_key};
 use crate::disk::DiskError;
 use crate::log::{CleaningStats, CleaningStep, DirtyRange, LogError};
@@ -114,8 +115,8 @@ impl ReplicaManager {
     /// Applies the topic's current retention, compaction and flush settings to a partition.
     pub(super) fn configure_cleanup(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey) {
         let (Some(topic), Some(partition)) = (image.topic_by_id(key.0), self.partitions.get_mut(&key)) else { return };
-        let (config, is_suspended) = self.logs.cleanup_config(image, topic);
-        if !is_suspended {
+        let TopicSettings { cleanup: config, is_cleanup_suspended, .. } = self.logs.settings(image, topic).clone();
+        if !is_cleanup_suspended {
             self.cleanup.suspended.remove(&topic.id);
         } else if self.cleanup.suspended.insert(topic.id) {
             cx.out.note(Note::CleanupSuspended { topic: topic.name.clone() });

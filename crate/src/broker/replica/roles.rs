@@ -1,7 +1,8 @@
 //! Applies metadata changes to partitions: create, lead, follow, reconfigure, remove (`ReplicaManager.applyDelta`).
 
+use crate::broker::log_manager::TopicSettings;
 use crate::log::{Log, LogError};
-use crate::metadata::{MetadataImage, NO_LEADER, PartitionRegistration, TOPIC_RESOURCE};
+use crate::metadata::{MetadataImage, NO_LEADER, PartitionRegistration, TOPIC_RESOURCE, TopicImage};
 use crate::network::Context;
 use crate::node::Note;
 
@@ -32,12 +33,11 @@ impl ReplicaManager {
     ) -> Result<(), LogError> {
         let Some(topic) = image.topic_by_id(key.0) else { return Ok(()) };
         let Some(registration) = topic.partitions.get(&key.1).cloned() else { return Ok(()) };
-        let name = topic.name.clone();
         if self.logs.dirs.has_lost(key) {
             return Ok(());
         }
         if !self.partitions.contains_key(&key) {
-            let Some(partition) = self.open_partition(cx, image, &name, key, registration.clone())? else {
+            let Some(partition) = self.open_partition(cx, image, topic, key, registration.clone())? else {
                 return Ok(());
             };
             self.partitions.insert(key, partition);
@@ -96,14 +96,17 @@ impl ReplicaManager {
         &mut self,
         cx: &mut Context<'_>,
         image: &MetadataImage,
-        topic: &str,
+        topic: &TopicImage,
         key: PartitionKey,
         registration: PartitionRegistration,
     ) -> Result<Option<Partition>, LogError> {
+        let TopicSettings { topic: config, log: log_config, .. } = self.logs.settings(image, topic).clone();
+        let topic = topic.name.as_str();
         self.checkpoint_before_creation(cx, topic, key.1);
-        let config = self.logs.topic_config(image, topic);
         let assigned_dir = registration.directory(self.config.node_id);
-        let Some(mut log) = self.logs.open_log(cx, image, topic, key, assigned_dir, &config)? else { return Ok(None) };
+        let Some(mut log) = self.logs.open_log(cx, image, topic, key, assigned_dir, log_config)? else {
+            return Ok(None);
+        };
         if cx.disk.has_slow_flush() {
             log.leave_flushes_to_owner();
         }

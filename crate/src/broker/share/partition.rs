@@ -25,6 +25,13 @@ impl SharePartitionName {
         lock: Option<Lock>,
         cause: TransitionCause,
     ) {
+        debug_assert_eq!(lock.is_some(), state == RecordState::Acquired, "exactly the acquired records have a lock");
+        debug_assert!(range.pending.is_none() || range.lock.is_some(), "only acquired records await a write");
+        debug_assert!(!is_terminal(range.state) || cause == TransitionCause::Loaded, "a terminal state is final");
+        debug_assert!(
+            range.is_available() || cause != TransitionCause::Fetched,
+            "only available records are delivered"
+        );
         let at = out.at();
         let note = ShareTransition {
             group: self.group.as_ref().to_owned(),

@@ -142,7 +142,9 @@ impl Ranges {
     /// Splits the ranges that cross the bounds of `first..=last`, and returns those within them.
     pub fn isolate(&mut self, first: i64, last: i64) -> &mut [Range] {
         let (from, to) = (self.split_before(first), self.split_before(last.saturating_add(1)));
-        self.all.get_mut(from..to).unwrap_or_default()
+        let within = self.all.get_mut(from..to).unwrap_or_default();
+        debug_assert!(within.is_sorted_by(|one, next| one.last < next.first), "ranges are disjoint");
+        within
     }
 
     /// Returns the index of the first range from `offset` on.
@@ -157,6 +159,7 @@ impl Ranges {
     }
 
     pub fn remove_before(&mut self, offset: i64) {
+        debug_assert!(offset >= self.start_offset, "the start offset never decreases");
         let count = self.split_before(offset);
         self.all.drain(..count);
         self.start_offset = offset;

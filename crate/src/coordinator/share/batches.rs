@@ -36,6 +36,8 @@ pub(super) fn merge(left: &[StateBatch], right: &[StateBatch], start_offset: i64
             _ => merged.push(range),
         }
     }
+    debug_assert!(merged.first().is_none_or(|first| first.first_offset >= start_offset), "nothing precedes the start");
+    debug_assert!(merged.is_sorted_by(|one, next| one.last_offset < next.first_offset), "ranges are disjoint");
     merged
 }
 

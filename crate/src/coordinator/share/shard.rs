@@ -199,6 +199,11 @@ impl StoredState {
     }
 
     fn update_or_snapshot(&self, update: ShareUpdateValue, updates_max: i32, now_ms: i64) -> ShareValue {
+        debug_assert!(
+            self.current.leader_epoch <= self.leader_epoch_max && self.current.state_epoch <= self.state_epoch_max,
+            "the stored epochs fence earlier ones"
+        );
+        debug_assert!(update.leader_epoch >= self.current.leader_epoch, "no update lowers the leader epoch");
         if self.update_count < updates_max {
             return ShareValue::Update(ShareUpdateValue { snapshot_epoch: self.current.snapshot_epoch, ..update });
         }

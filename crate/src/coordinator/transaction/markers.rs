@@ -54,6 +54,7 @@ impl TransactionShard {
     pub(super) fn send_markers(&mut self, cx: &mut Cx<'_>, completion: Completion, partitions: Vec<TopicPartition>) {
         let current = self.transactions.get(&completion.transactional_id);
         let Some(metadata) = current.filter(|_| self.completions.contains(&completion)) else { return };
+        debug_assert!(metadata.state.is_prepared(), "markers follow the decision");
         if !metadata.partitions.is_empty() {
             let marker = Marker {
                 producer: metadata.producer,

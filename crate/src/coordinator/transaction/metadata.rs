@@ -94,6 +94,20 @@ impl TransactionMetadata {
         TransactionMetadata { state, previous_producer_id: self.producer.id, last_update_ms: now_ms, ..self.clone() }
     }
 
+    /// Kafka's `TransactionState.validPreviousStates`. The epoch never decreases, except that a new id starts at 0.
+    pub fn may_follow(&self, previous: Option<&Self>) -> bool {
+        let Some(previous) = previous else { return self.state == State::Empty };
+        let is_valid = match self.state {
+            State::Empty => previous.state != State::Ongoing && !previous.state.is_prepared(),
+            State::Ongoing | State::PrepareAbort => !previous.state.is_prepared(),
+            State::PrepareCommit => previous.state == State::Ongoing,
+            State::CompleteCommit => previous.state == State::PrepareCommit && self.partitions.is_empty(),
+            State::CompleteAbort => previous.state == State::PrepareAbort && self.partitions.is_empty(),
+        };
+        let (old, new) = (previous.producer, self.producer);
+        is_valid && (new.epoch == 0 || (new.id == old.id && new.epoch >= old.epoch))
+    }
+
     fn is_epoch_exhausted(&self) -> bool {
         self.producer.epoch >= CLIENT_EPOCH_MAX
     }

@@ -195,6 +195,7 @@ impl TransactionShard {
 
     /// Appends and applies a transition.
     pub(super) fn store(&mut self, cx: &mut Cx<'_>, id: &str, next: TransactionMetadata) -> Result<(), ErrorCode> {
+        debug_assert!(next.may_follow(self.transactions.get(id)), "{next:?} after {:?}", self.transactions.get(id));
         let note = Note::TransactionStateChanged {
             transactional_id: id.to_owned(),
             producer_id: next.producer.id,

@@ -9,7 +9,6 @@ mod identity;
 mod retries;
 mod sends;
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -19,6 +18,7 @@ use self::identity::Clients;
 pub(crate) use self::identity::{RealClient, shown_client_id};
 use self::sends::Sends;
 use crate::codecs::Refused;
+use crate::intercept::PendingRequests;
 use crate::metadata::MetadataImage;
 use crate::node::{ConnId, Note, Observation, Outbox, TopicPartition};
 use crate::ordered::BTreeMap;
@@ -51,8 +51,7 @@ pub(crate) struct FrameObserver {
 struct Connection {
     /// Its host name.
     broker: String,
-    /// Oldest first.
-    requests: VecDeque<PendingRequest>,
+    requests: PendingRequests<PendingRequest>,
     fetch: Option<FetchState>,
 }
 
@@ -160,15 +159,16 @@ impl FrameObserver {
         {
             self.sends.end_transaction(client, out);
         }
-        self.connections.get_mut(&conn)?.requests.push_back(PendingRequest { request, client, fetch });
+        self.connections
+            .get_mut(&conn)?
+            .requests
+            .push(request.correlation_id(), PendingRequest { request, client, fetch });
         None
     }
 
     pub(crate) fn on_response(&mut self, conn: ConnId, frame: &Bytes, out: &mut Outbox<'_>) -> Option<()> {
         let (response, requests) = (without_prefix(frame), &mut self.connections.get_mut(&conn)?.requests);
-        let correlation_id = i32::from_be_bytes(*response.first_chunk()?);
-        let PendingRequest { request, client, fetch } =
-            requests.pop_front_if(|pending| pending.request.correlation_id() == correlation_id)?;
+        let PendingRequest { request, client, fetch } = requests.complete(&response)?;
         let (api, exchange) = (request.api_key(), Exchange { conn, request, response });
         if api == ApiKey::INIT_PRODUCER_ID {
             self.sends.on_producer_id(&exchange, out);

@@ -26,7 +26,7 @@ const REQUEST_TIMEOUT_MIN: Duration = Duration::from_ms(100);
 /// How many records are remembered, and how many of those are compared to find out whether the application sends equal
 /// ones.
 const RECENT_RECORDS: usize = 1_024;
-const COMPARED_RECORDS: usize = 64;
+const COMPARED_RECORDS: u64 = 64;
 
 /// Requests that are further apart do not come from one call of the application.
 const ONE_CALL_MAX: Duration = Duration::from_ms(1_000);
@@ -121,6 +121,10 @@ pub(super) struct Retries {
     successors: BTreeMap<i64, Instant>,
     /// First attempts, newest first.
     recent: VecDeque<(SentRecord, Origin)>,
+    /// How many records have entered `recent`.
+    remembered_count: u64,
+    /// For each content in `recent`, that count after its newest record.
+    newest_by_content: BTreeMap<u64, u64>,
     /// Of the last record that left `recent`, and of the last before it on another connection.
     forgotten: [Option<Origin>; 2],
     /// The last request that failed, until a retry shows that the producer keeps the partition.
@@ -139,15 +143,24 @@ impl Retries {
     }
 
     pub fn remember(&mut self, record: SentRecord, origin: Origin) {
-        let mut compared = self.recent.iter().take(COMPARED_RECORDS);
-        self.has_equal_records = self.has_equal_records || compared.any(|(old, _)| old.content == record.content);
+        self.remembered_count += 1;
+        let equal = self.newest_by_content.insert(record.content, self.remembered_count);
+        self.has_equal_records |= equal.is_some_and(|count| self.remembered_count - count <= COMPARED_RECORDS);
         if self.recent.len() == RECENT_RECORDS
-            && let Some((_, oldest)) = self.recent.pop_back()
+            && let Some((evicted, oldest)) = self.recent.pop_back()
         {
+            if self.recent_index(evicted.content) == Some(RECENT_RECORDS) {
+                self.newest_by_content.remove(&evicted.content);
+            }
             self.forgotten =
                 [Some(oldest), self.forgotten.into_iter().flatten().find(|other| other.conn != oldest.conn)];
         }
         self.recent.push_front((record, origin));
+    }
+
+    /// The position in `recent` of the newest record with this content.
+    fn recent_index(&self, content: u64) -> Option<usize> {
+        self.newest_by_content.get(&content).map(|count| (self.remembered_count - count) as usize)
     }
 
     /// The equal record that went to another broker at the time of the failed request.
@@ -155,7 +168,7 @@ impl Retries {
         let failure = self.failure.filter(|failure| {
             !self.has_equal_records && failure.client == new.client && new.sent_at < failure.sent_at + RETRY_WINDOW
         })?;
-        let (record, origin) = self.recent.iter().find(|(record, _)| record.content == content)?;
+        let (record, origin) = self.recent.get(self.recent_index(content)?)?;
         origin.is_parallel_to(failure).then_some(*record)
     }
 

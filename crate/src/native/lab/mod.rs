@@ -124,8 +124,8 @@ impl LabServer {
                 }
                 match (path, &self.live) {
                     ("api/run", _) => self.runs.run(request.into_body()).await,
-                    ("api/live/recording", Some(live)) => live.recording(request.uri()).await,
-                    ("api/live/action", Some(live)) => live.action(request.into_body()).await,
+                    ("api/live/recording", Some(live)) => live.recording(request).await,
+                    ("api/live/action", Some(live)) => live.action(request).await,
                     _ => text(StatusCode::NOT_FOUND, "No such endpoint. The live view needs `steplog lab --listen`."),
                 }
             }

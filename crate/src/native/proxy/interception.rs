@@ -7,9 +7,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
 
-use super::connection::{Hooks, correlation_id};
+use super::connection::Hooks;
 use crate::experiment::Direction;
-use crate::intercept::{Action, FaultStatus, Interceptor, LoggedRequest, RequestFault, RequestFilter};
+use crate::intercept::{Action, FaultStatus, Interceptor, LoggedRequest, PendingRequests, RequestFault, RequestFilter};
 use crate::native::shell::Clock;
 use crate::wire::messages::metadata::MetadataResponse;
 use crate::wire::{ApiKey, RequestFrame, Uuid, decode_response};
@@ -34,11 +34,11 @@ impl Interception {
     /// Returns the fault's id.
     pub fn inject(&self, fault: RequestFault) -> Result<u32, String> {
         let State { interceptor, brokers, .. } = &mut *self.lock();
-        interceptor.inject(fault, brokers)
+        interceptor.inject(fault, brokers).map_err(|error| error.to_string())
     }
 
     pub fn cancel(&self, id: u32) -> Result<(), String> {
-        self.lock().interceptor.cancel(id)
+        self.lock().interceptor.cancel(id).map_err(|error| error.to_string())
     }
 
     pub fn faults(&self) -> Vec<FaultStatus> {
@@ -79,13 +79,13 @@ pub(super) struct ClientHooks {
     conn: u64,
     broker: i32,
     clock: Clock,
-    /// Of the Metadata requests in flight, by correlation id.
-    metadata_versions: RefCell<BTreeMap<i32, i16>>,
+    /// Of the Metadata requests in flight.
+    metadata_versions: RefCell<PendingRequests<i16>>,
 }
 
 impl ClientHooks {
     fn metadata_response(&self, frame: &Bytes) -> Option<MetadataResponse> {
-        let version = self.metadata_versions.borrow_mut().remove(&correlation_id(Direction::Response, frame)?)?;
+        let version = self.metadata_versions.borrow_mut().complete(frame)?;
         decode_response(frame, version).ok().map(|(_, response)| response)
     }
 }
@@ -103,7 +103,7 @@ impl Hooks for ClientHooks {
         if let Ok(request) = RequestFrame::new(frame.clone())
             && request.api_key() == ApiKey::METADATA
         {
-            self.metadata_versions.borrow_mut().insert(request.correlation_id(), request.version());
+            self.metadata_versions.borrow_mut().push(request.correlation_id(), request.version());
         }
         let time_ms = self.clock.now().wall_ms;
         interceptor.on_request(self.conn, self.broker, time_ms, frame, &|id| topic_names.get(&id).cloned())

@@ -36,7 +36,7 @@ where
     let thread = std::thread::Builder::new().name(name.to_owned()).spawn(move || {
         let runtime = crate::native::runtime()?;
         let (limits, parts) = build();
-        Ok(runtime.block_on(drive_within(limits, parts, receiver)))
+        Ok(runtime.block_on(drive_within(limits, None, parts, receiver)))
     })?;
     Ok(Handle { orders, thread: Some(thread) })
 }

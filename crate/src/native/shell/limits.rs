@@ -2,9 +2,6 @@
 
 use std::collections::HashMap;
 use std::net::IpAddr;
-use std::sync::Arc;
-
-use crate::native::file_disk::WriteBuffer;
 
 /// Applies the node's dynamic configuration.
 pub(crate) type Refresh<N> = Box<dyn FnMut(&mut N, &mut ConnectionLimits)>;
@@ -22,8 +19,6 @@ pub(crate) struct Limits<N> {
     pub uses_sendfile: bool,
     /// Called before each connection is admitted, and periodically.
     pub refresh: Refresh<N>,
-    /// The write buffer of the node's disk. Nothing is sent while it holds appends.
-    pub write_buffer: Option<Arc<WriteBuffer>>,
 }
 
 /// As in Kafka, the broker's listeners and the controller's are counted separately.

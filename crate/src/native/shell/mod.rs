@@ -142,12 +142,13 @@ struct Core<N> {
 
 /// Runs a shell on the calling thread until it ends.
 pub async fn drive<N: Node + 'static>(parts: Parts<N>, orders: mpsc::UnboundedReceiver<Order>) -> End {
-    drive_within(None, parts, orders).await
+    drive_within(None, None, parts, orders).await
 }
 
-/// As [`drive`], for a server that has limits.
+/// As [`drive`], for a server that has limits. Nothing is sent while its disk's `write_buffer` holds appends.
 pub(super) async fn drive_within<N: Node + 'static>(
     limits: Option<Limits<N>>,
+    write_buffer: Option<Arc<WriteBuffer>>,
     parts: Parts<N>,
     orders: mpsc::UnboundedReceiver<Order>,
 ) -> End {
@@ -181,7 +182,7 @@ pub(super) async fn drive_within<N: Node + 'static>(
             request_pool: limits.as_ref().and_then(|limits| limits.requests).map(RequestPool::new).map(Rc::new),
             unread_bytes_max: limits.as_ref().map_or(u64::MAX, |limits| limits.unread_bytes_max),
             too_much_unread: Throttle::once_a_minute(),
-            write_buffer: limits.as_ref().and_then(|limits| limits.write_buffer.clone()),
+            write_buffer,
             held: Vec::new(),
             refresh: limits.map(|limits| limits.refresh),
         }),

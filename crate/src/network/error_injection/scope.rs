@@ -1,8 +1,7 @@
 //! What an error affects in a real broker: the whole request, or some of its topics or partitions.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::share;
+use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
 
 /// Partitions by topic. A key has the topic's id or its name, as the request has. A topic may have no partitions listed.

@@ -1,14 +1,13 @@
 //! The security and telemetry APIs, with the responses of a Kafka that has no authorizer, a PLAINTEXT listener and no
 //! metrics receiver. Quotas and SCRAM credentials are still stored: the controller writes them, and brokers list them.
 
-use std::collections::BTreeSet;
-
 use bytes::Bytes;
 
 use crate::broker::metadata_cache::MetadataCache;
 use crate::checksum::crc32c;
 use crate::network::connections::RequestId;
 use crate::node::Rng;
+use crate::ordered::BTreeSet;
 use crate::wire::messages::administration::acls::{
     AclCreationResult, CreateAclsRequest, CreateAclsResponse, DeleteAclsFilterResult, DeleteAclsRequest,
     DeleteAclsResponse, DescribeAclsRequest, DescribeAclsResponse,

@@ -120,6 +120,10 @@ impl ClassicGroup {
 
     /// Holds a request until the current phase ends. It supersedes an earlier request of the same member.
     pub(super) fn hold(&mut self, cx: &mut Context<'_>, member_id: &str, token: RequestToken) {
+        debug_assert!(
+            matches!(self.state, GroupState::PreparingRebalance | GroupState::CompletingRebalance),
+            "only a rebalance holds requests"
+        );
         if let Some(superseded) = self.held_requests.insert(member_id.to_string(), token) {
             self.fail_request(cx, superseded, member_id, ErrorCode::REBALANCE_IN_PROGRESS);
         }

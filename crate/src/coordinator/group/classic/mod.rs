@@ -176,7 +176,23 @@ impl ClassicGroup {
         Task::EndPhase(self.id.clone())
     }
 
+    /// Kafka's `ClassicGroupState.validPreviousStates`, and what each phase must have achieved.
+    fn may_enter(&self, state: GroupState) -> bool {
+        use GroupState::{CompletingRebalance, Empty, PreparingRebalance, Stable};
+        let leader_waits = self.leader.as_ref().is_some_and(|leader| self.held_requests.contains_key(leader));
+        match (self.state, state) {
+            (Empty, PreparingRebalance) => self.initial_delay.is_some(),
+            (CompletingRebalance | Stable, PreparingRebalance) => self.held_requests.is_empty(),
+            (PreparingRebalance, Empty) => self.members.is_empty(),
+            (PreparingRebalance, CompletingRebalance) | (CompletingRebalance, Stable) => {
+                leader_waits && self.initial_delay.is_none()
+            }
+            _ => false,
+        }
+    }
+
     fn transition(&mut self, cx: &mut Context<'_>, state: GroupState) {
+        debug_assert!(self.may_enter(state), "invalid transition to {state:?} of {self:?}");
         self.state = state;
         self.state_timestamp_ms = cx.now.wall_ms;
         note_state(cx, &self.id, state, self.generation);

@@ -134,6 +134,15 @@ impl Draft {
             }
         }
         if next != member.current {
+            debug_assert!(
+                next.epoch == member.current.epoch || next.revoking.is_empty(),
+                "revocation precedes a new epoch"
+            );
+            let is_gained = |id: &PartitionId| next.epoch_of(id).is_some() && member.current.epoch_of(id).is_none();
+            debug_assert!(
+                !self.members.values().flat_map(|owner| owner.current.owned()).any(is_gained),
+                "a member gains only partitions that have no owner"
+            );
             self.edit().member_mut(member_id).current = next;
         }
     }
@@ -158,6 +167,10 @@ impl Draft {
             Some(Group::Consumer(old) | Group::Share(old)) => (Some(Arc::clone(old)), Vec::new()),
             classic => (None, classic.map(Group::tombstones).unwrap_or_default()),
         };
+        debug_assert!(
+            old.as_ref().is_none_or(|old| old.epoch <= self.epoch && old.assignment_epoch <= self.assignment_epoch),
+            "a group's epochs never decrease"
+        );
         records.extend(self.records_since(old.as_deref(), cx.image));
         cx.append_without_replay(&records)?;
         let replaced = shard.groups.insert(self.id.clone(), Group::modern(Arc::clone(&self.group)));

@@ -21,6 +21,7 @@ pub fn assign(members: &[MemberSpec<'_>], is_homogeneous: bool, initialized: &As
         plan.keep_previous(&previous, partitions);
         plan.fill();
         for (partition, assignees) in partitions.iter().zip(plan.assignees) {
+            debug_assert!(!assignees.is_empty(), "every subscribed partition has a member");
             for member in assignees {
                 targets[member].insert(*partition);
             }

@@ -111,6 +111,7 @@ impl Draft {
         if next.epoch == member.current.epoch {
             next.previous_epoch = member.current.previous_epoch;
         }
+        debug_assert!(next.is_reconciled(self.assignment_epoch), "a share group's member never waits for a partition");
         self.edit().member_mut(member_id).current = next;
     }
 }

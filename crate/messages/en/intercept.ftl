@@ -1,0 +1,27 @@
+intercept-expected-pair = expected KEY=VALUE, found `{ $word }`
+intercept-invalid-quotes = the quoted value of `{ $key }` must be a JSON string, such as "my app"
+intercept-duplicate-key = `{ $key }` is given twice
+intercept-invalid-number = `{ $key }` must be a whole number from 0 to { $max }, not `{ $text }`
+intercept-has-pasted = { $problem } (it has { $pasted })
+intercept-unknown-key = there is no key `{ $name }`
+intercept-with-keys = { $problem }; the keys are { $keys }
+intercept-unknown-api = there is no API `{ $name }`
+intercept-with-api-examples = { $problem }; use Kafka's name, such as Produce or OffsetCommit
+intercept-unknown-error = there is no error `{ $name }`
+intercept-with-error-examples = { $problem }; use Kafka's name or code, such as REQUEST_TIMED_OUT or 7
+intercept-missing-kind = a fault needs a `kind`
+intercept-unknown-kind = there is no kind of fault `{ $name }`
+intercept-with-kinds = { $problem }; the kinds are { $kinds }
+intercept-invalid-topic = `topic` must be one name of ASCII letters, digits, `.`, `_` and `-`, not `{ $topic }`
+intercept-unserved-api = brokers do not serve { $name } requests, so none can match
+intercept-absent-resource = { $name } requests have no { $key }, so none can match; use `clientId` instead of `{ $key }`
+intercept-invalid-times = `times` must be a whole number from 1 to { $max }, or { $unlimited }
+intercept-span-too-long = `ms` must be at most { $max } (an hour)
+intercept-missing-delay = a `hold` fault needs `ms`, a delay of at least 1
+intercept-invalid-code = { $code } is not the code of an error; use a name such as NOT_LEADER_OR_FOLLOWER
+intercept-missing-api = an `error` fault needs `api` to be one of { $apis }
+intercept-missing-error = an `error` fault needs `error`, a name such as NOT_LEADER_OR_FOLLOWER
+intercept-unexpected-error = a `{ $kind }` fault takes no `error`; use the kind `error`
+intercept-unexpected-delay = an `error` fault takes no `ms`; use the kind `hold` for a delay
+intercept-unknown-broker = there is no broker { $broker }; the brokers are { $brokers }
+intercept-unknown-fault = there is no fault { $id }

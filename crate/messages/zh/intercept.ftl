@@ -1,0 +1,27 @@
+intercept-expected-pair = 这里应该是 KEY=VALUE，而不是 `{ $word }`
+intercept-invalid-quotes = `{ $key }` 带引号的值必须是 JSON 字符串，例如 "my app"
+intercept-duplicate-key = `{ $key }` 出现了两次
+intercept-invalid-number = `{ $key }` 必须是 0 到 { $max } 的整数，不能是 `{ $text }`
+intercept-has-pasted = { $problem }（其中含有{ $pasted }）
+intercept-unknown-key = 没有名为 `{ $name }` 的键
+intercept-with-keys = { $problem }；可用的键有 { $keys }
+intercept-unknown-api = 没有名为 `{ $name }` 的 API
+intercept-with-api-examples = { $problem }；请使用 Kafka 中的名称，例如 Produce 或 OffsetCommit
+intercept-unknown-error = 没有名为 `{ $name }` 的错误
+intercept-with-error-examples = { $problem }；请使用 Kafka 的错误名称或错误码，例如 REQUEST_TIMED_OUT 或 7
+intercept-missing-kind = 故障需要 `kind`
+intercept-unknown-kind = 没有名为 `{ $name }` 的故障类型
+intercept-with-kinds = { $problem }；可用的类型有 { $kinds }
+intercept-invalid-topic = `topic` 只能是一个由英文字母、数字、`.`、`_` 和 `-` 组成的名称，不能是 `{ $topic }`
+intercept-unserved-api = broker 不处理 { $name } 请求，因此无法匹配
+intercept-absent-resource = { $name } 请求不含 { $key }，因此无法匹配；请用 `clientId` 代替 `{ $key }`
+intercept-invalid-times = `times` 必须是 1 到 { $max } 的整数，或 { $unlimited }
+intercept-span-too-long = `ms` 不能超过 { $max }（一小时）
+intercept-missing-delay = `hold` 故障需要 `ms`，且延迟至少为 1
+intercept-invalid-code = { $code } 不是错误码，请使用 NOT_LEADER_OR_FOLLOWER 这样的名称
+intercept-missing-api = `error` 故障的 `api` 必须是其中之一：{ $apis }
+intercept-missing-error = `error` 故障需要错误名称，例如 NOT_LEADER_OR_FOLLOWER
+intercept-unexpected-error = `{ $kind }` 故障不接受 `error`；请使用 `error` 类型
+intercept-unexpected-delay = `error` 故障不接受 `ms`；要延迟请求，请使用 `hold` 类型
+intercept-unknown-broker = 没有 broker { $broker }，现有的是 { $brokers }
+intercept-unknown-fault = 没有编号为 { $id } 的故障
