@@ -4,6 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::message::{Argument, Message};
 use crate::ordered::BTreeMap;
 
 /// The token of the wake-up event in which a control takes effect.
@@ -225,10 +226,25 @@ pub struct Stream {
 }
 
 /// Why a control does not apply.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Eq)]
 #[non_exhaustive]
 pub struct ControlError {
     pub message: String,
+    /// `message` in every language.
+    text: Message,
+}
+
+/// An error that was made from a string equals one with the same English text.
+impl PartialEq for ControlError {
+    fn eq(&self, other: &ControlError) -> bool {
+        self.message == other.message
+    }
+}
+
+impl Argument for ControlError {
+    fn to_message(&self) -> Message {
+        self.text.clone()
+    }
 }
 
 impl std::fmt::Display for ControlError {
@@ -239,8 +255,8 @@ impl std::fmt::Display for ControlError {
 
 impl std::error::Error for ControlError {}
 
-impl From<String> for ControlError {
-    fn from(message: String) -> ControlError {
-        ControlError { message }
+impl From<Message> for ControlError {
+    fn from(text: Message) -> ControlError {
+        ControlError { message: text.to_string(), text }
     }
 }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Role;
+use super::{Party, Role};
 use crate::node::Duration;
 use crate::script::Measures;
 use crate::script::expression::Expr;
@@ -62,13 +62,6 @@ pub enum FaultTransition {
     Ends,
 }
 
-/// An end of a link.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Party {
-    Node(i32),
-    Client(String),
-}
-
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FrameFault {
     pub action: FrameAction,
@@ -111,6 +104,19 @@ pub struct Restart {
     pub when: Until,
     /// The time until it listens. `--bootstrap` ignores it, because Kafka has its own start-up time.
     pub boot: Duration,
+}
+
+impl StopMode {
+    fn fault(&self, process: ProcessId) -> sim::Fault {
+        match *self {
+            StopMode::Kill { dying } if dying > Duration::ZERO => sim::Fault::Die { process, dying },
+            StopMode::Kill { .. } => sim::Fault::Kill(process),
+            StopMode::Shutdown => sim::Fault::Shutdown(process),
+            StopMode::PowerCut { batches } => sim::Fault::PowerCut { process, batches },
+            StopMode::DiskLost => sim::Fault::LoseDisk(process),
+            StopMode::TornWrite { bytes } => sim::Fault::TornWrite { process, bytes },
+        }
+    }
 }
 
 impl NodeSelector {
@@ -183,27 +189,23 @@ impl FaultKind {
         node: impl Fn(&NodeSelector) -> Option<ProcessId>,
         party: impl Fn(&Party) -> Option<ProcessId>,
     ) -> Option<(sim::Fault, Option<sim::Fault>)> {
-        if let FaultKind::CutLink { between: [one, other], one_way, .. } = self {
-            let (between, one_way) = ((party(one)?, party(other)?), *one_way);
-            return Some((sim::Fault::CutLink { between, one_way }, Some(sim::Fault::MendLink { between, one_way })));
-        }
-        let process = node(self.node()?)?;
-        let start = match *self {
-            FaultKind::Down { how: StopMode::Kill { dying }, .. } if dying > Duration::ZERO => {
-                sim::Fault::Die { process, dying }
+        Some(match self {
+            FaultKind::Down { node: selector, how, restart } => {
+                let process = node(selector)?;
+                (how.fault(process), restart.as_ref().map(|restart| sim::Fault::Start { process, boot: restart.boot }))
             }
-            FaultKind::Down { how: StopMode::PowerCut { batches }, .. } => sim::Fault::PowerCut { process, batches },
-            FaultKind::Down { how: StopMode::TornWrite { bytes }, .. } => sim::Fault::TornWrite { process, bytes },
-            FaultKind::LogDir { log_dir, .. } => sim::Fault::FailLogDir { process, log_dir },
-            _ => self.spelling().0.on_process(process)?,
-        };
-        let end = match self {
-            FaultKind::Down { restart: Some(Restart { boot, .. }), .. } => {
-                Some(sim::Fault::Start { process, boot: *boot })
+            FaultKind::Pause { node: selector, .. } => {
+                let process = node(selector)?;
+                (sim::Fault::Stop(process), Some(sim::Fault::Continue(process)))
             }
-            FaultKind::Pause { .. } => Some(sim::Fault::Continue(process)),
-            _ => None,
-        };
-        Some((start, end))
+            FaultKind::CutLink { between: [one, other], one_way, .. } => {
+                let (between, one_way) = ((party(one)?, party(other)?), *one_way);
+                (sim::Fault::CutLink { between, one_way }, Some(sim::Fault::MendLink { between, one_way }))
+            }
+            FaultKind::LogDir { node: selector, log_dir } => {
+                (sim::Fault::FailLogDir { process: node(selector)?, log_dir: *log_dir }, None)
+            }
+            FaultKind::Frame(_) => return None,
+        })
     }
 }

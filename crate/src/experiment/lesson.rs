@@ -6,14 +6,14 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::reader::FileError;
+use super::reader::{FileError, ReadError};
 use super::{Client, ClientKind, Direction, Experiment, Party, Report, Text};
+use crate::message::{Argument, Message, message};
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
 use crate::script::Measures;
 use crate::script::expression::{Expr, Value};
 use crate::script::program::{ConsumerCall, StatementKind};
-use crate::script::syntax::did_you_mean;
 
 /// The first bytes of a compiled lesson. The format version follows as a big-endian `u16`.
 const MAGIC: &[u8; 8] = b"STEPLOG\0";
@@ -35,6 +35,9 @@ pub struct Lesson {
     pub variants: Vec<Variant>,
     /// Mistakes in the file that do not keep it from running.
     pub warnings: Vec<FileError>,
+    /// The message of each warning in Chinese. Empty if the lesson was compiled without them.
+    #[serde(skip)]
+    pub(crate) chinese_warnings: Vec<String>,
 }
 
 /// A choice that the reader can change.
@@ -275,11 +278,29 @@ impl Lesson {
         self.variants.iter().any(|variant| variant.experiment.names_codec())
     }
 
-    /// The compiled form: a magic number, the format version, and the lesson in postcard's encoding.
+    pub(crate) fn translated_warnings(&self) -> Vec<ReadError> {
+        let translate = |(index, FileError { file, line, column, message }): (usize, FileError)| {
+            let chinese = self.chinese_warnings.get(index).unwrap_or(&message).clone();
+            ReadError { file, line, column, message: Message::translated(message, chinese) }
+        };
+        self.warnings.iter().cloned().enumerate().map(translate).collect()
+    }
+
+    /// Each warning as `file:line:column: message`.
+    pub(crate) fn warning_messages(&self) -> Vec<Message> {
+        self.translated_warnings().iter().map(ReadError::to_message).collect()
+    }
+
+    /// The compiled form: a magic number, the format version, and the lesson in postcard's encoding. The Chinese texts
+    /// of its warnings may follow.
     pub fn to_bytes(&self) -> Vec<u8> {
         let header = [MAGIC.as_slice(), &FORMAT_VERSION.to_be_bytes()].concat();
         // postcard fails only on sequences of unknown length, and no field is one.
-        postcard::to_extend(self, header).unwrap_or_default()
+        let bytes = postcard::to_extend(self, header).unwrap_or_default();
+        if self.chinese_warnings.is_empty() {
+            return bytes;
+        }
+        postcard::to_extend(&self.chinese_warnings, bytes).unwrap_or_default()
     }
 
     pub fn from_bytes(bytes: &[u8]) -> Result<Lesson, DecodeLessonError> {
@@ -289,8 +310,14 @@ impl Lesson {
         if version != FORMAT_VERSION {
             return Err(DecodeLessonError::Version { found: version, supported: FORMAT_VERSION });
         }
-        match postcard::take_from_bytes(body) {
-            Ok((lesson, [])) => Ok(lesson),
+        let (lesson, rest) = postcard::take_from_bytes::<Lesson>(body).map_err(|_| DecodeLessonError::Corrupt)?;
+        if rest.is_empty() {
+            return Ok(lesson);
+        }
+        match postcard::take_from_bytes::<Vec<String>>(rest) {
+            Ok((texts, [])) if !texts.is_empty() && texts.len() == lesson.warnings.len() => {
+                Ok(Lesson { chinese_warnings: texts, ..lesson })
+            }
             _ => Err(DecodeLessonError::Corrupt),
         }
     }
@@ -308,6 +335,7 @@ impl From<Experiment> for Lesson {
             knobs: Vec::new(),
             variants: vec![Variant { choices: BTreeMap::new(), experiment, unjudged: Vec::new(), presentation }],
             warnings: Vec::new(),
+            chinese_warnings: Vec::new(),
         }
     }
 }
@@ -379,21 +407,27 @@ pub enum UnknownChoice {
     Combination,
 }
 
-impl fmt::Display for UnknownChoice {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Argument for UnknownChoice {
+    fn to_message(&self) -> Message {
         match self {
             UnknownChoice::Knob { name, knobs } if knobs.is_empty() => {
-                write!(f, "unknown knob `{name}`: this experiment has no knobs")
+                message!("file-no-knobs", name)
             }
             UnknownChoice::Knob { name, knobs } => {
-                let near = did_you_mean(name, knobs.iter().map(String::as_str));
-                write!(f, "unknown knob `{name}`{near}: the knobs are {}", knobs.join(", "))
+                let unknown = message!("file-unknown-knob", name).suggesting(name, knobs.iter().map(String::as_str));
+                unknown.with_detail(&message!("file-its-knobs", knobs = knobs.join(", ")))
             }
             UnknownChoice::Value { knob, value, values } => {
-                write!(f, "knob `{knob}` has no value `{value}`: its values are {}", values.join(", "))
+                message!("file-unknown-knob-value", knob, value, values = values.join(", "))
             }
-            UnknownChoice::Combination => f.write_str("the lesson has no variant for these knob values"),
+            UnknownChoice::Combination => message!("file-unknown-combination"),
         }
+    }
+}
+
+impl fmt::Display for UnknownChoice {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.to_message().fmt(f)
     }
 }
 
@@ -412,22 +446,49 @@ pub enum DecodeLessonError {
     Corrupt,
 }
 
-impl fmt::Display for DecodeLessonError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Argument for DecodeLessonError {
+    fn to_message(&self) -> Message {
         match self {
-            DecodeLessonError::NotALesson => write!(
-                f,
-                "this is not a compiled lesson, or it is an unversioned one from steplog 0.1.0, and this engine reads \
-                 format version {FORMAT_VERSION}: check the URL, or compile it again"
-            ),
-            DecodeLessonError::Version { found, supported } => write!(
-                f,
-                "this lesson was compiled to format version {found}, but this engine reads version {supported}: \
-                 serve the lesson and the engine from the same steplog build"
-            ),
-            DecodeLessonError::Corrupt => f.write_str("this compiled lesson is truncated or corrupt: compile it again"),
+            DecodeLessonError::NotALesson => message!("file-not-compiled", version = FORMAT_VERSION),
+            DecodeLessonError::Version { found, supported } => message!("file-compiled-version", found, supported),
+            DecodeLessonError::Corrupt => message!("file-compiled-corrupt"),
         }
     }
 }
 
+impl fmt::Display for DecodeLessonError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.to_message().fmt(f)
+    }
+}
+
 impl std::error::Error for DecodeLessonError {}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::experiment::reader::read_lesson;
+    use crate::message::Language;
+
+    fn lesson_with_warning() -> Lesson {
+        read_lesson("a", "a.toml", "[[fault]]\nkind = 'kill'\nnode = 1\nwhen = 'count(ok) == 3'", None).unwrap()
+    }
+
+    #[test]
+    fn a_compiled_lesson_keeps_its_warnings_in_both_languages() {
+        let lesson = lesson_with_warning();
+        let decoded = Lesson::from_bytes(&lesson.to_bytes()).unwrap();
+        assert_eq!(decoded, lesson);
+        let warning = &decoded.warning_messages()[0];
+        assert_eq!(warning.text(Language::English), lesson.warnings[0].to_string());
+        assert_ne!(warning.text(Language::Chinese), warning.text(Language::English));
+    }
+
+    #[test]
+    fn a_lesson_compiled_without_translations_warns_in_english() {
+        let lesson = Lesson { chinese_warnings: Vec::new(), ..lesson_with_warning() };
+        let decoded = Lesson::from_bytes(&lesson.to_bytes()).unwrap();
+        assert_eq!(decoded.warning_messages()[0].text(Language::Chinese), lesson.warnings[0].to_string());
+        assert_eq!(Lesson::from_bytes(&[lesson.to_bytes(), vec![0]].concat()), Err(DecodeLessonError::Corrupt));
+    }
+}

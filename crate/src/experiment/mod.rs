@@ -14,25 +14,33 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+mod config;
 mod control;
 mod fault;
+mod java;
 mod lesson;
-pub(crate) mod member;
 pub(crate) mod reader;
 mod report;
 mod schema;
 pub(crate) mod writer;
 
+pub(crate) use self::config::{INTERNAL_TOPIC_KEYS, InvalidConfig, simulated_address};
 pub(crate) use self::control::CONTROL_TOKEN;
 pub(crate) use self::lesson::FrameFocus;
-pub(crate) use self::member::simulated_address;
 #[doc(hidden)]
 pub use self::{
     FaultKind as Harm, FaultTransition as Turn, NodeSelector as Whom, QueryKind as Asks, QueryResult as Answer,
     RunMode as Place, StopMode as Death, WarmUpError as Cold,
 };
+pub use self::{
+    config::BadConfig,
+    lesson::{Lesson, UnknownChoice, Variant},
+    report::{Judged, Report},
+    schema::{Expected, Experiment, FactKind, RunMode, Text},
+};
 #[doc(hidden)]
 pub use self::{
+    config::ClientConfig,
     control::{
         Acknowledgement, ClientCommand, Control, ControlError, NodeCommand, Signal, Stream, Target, TransactionControl,
     },
@@ -41,22 +49,15 @@ pub use self::{
         Anchor, Bar, CellText, Challenge, Choice, ConsoleSetup, Counter, DecodeLessonError, FilesFocus, Fragment, Knob,
         KnobValue, Narration, NarrationStep, Prediction, Presentation, Tab,
     },
-    member::{ClientConfig, Member},
     report::Ran,
     schema::*,
-};
-pub use self::{
-    lesson::{Lesson, UnknownChoice, Variant},
-    member::BadConfig,
-    report::{Judged, Report},
-    schema::{Expected, Experiment, FactKind, RunMode, Text},
 };
 
 // The public paths of the private modules around an experiment.
 #[doc(hidden)]
 pub use crate::console::{EditedFile, TerminalLine, TerminalLineKind, TerminalView};
 #[doc(hidden)]
-pub use crate::lab::{Action, Setting, TopicSummary};
+pub use crate::lab::{Action, Member, Setting, TopicSummary};
 #[doc(inline)]
 pub use crate::lab::{Lab, WarmUpError};
 #[doc(hidden)]
@@ -65,6 +66,6 @@ pub use crate::runner::{DatabaseWrite, Order, ProcessedRecord, Programs};
 pub use crate::script::Measures;
 #[doc(hidden)]
 pub use crate::script::{
-    Acked, Drained, Failure, Field, Names, Outcome, QueryKind, QueryResult, Question, Sent, Thrown, expression,
-    program, syntax,
+    Acked, Client, ClientKind, Drained, Failure, Field, Names, Outcome, Party, QueryKind, QueryResult, Question, Sent,
+    Thrown, Topic, expression, program, syntax,
 };

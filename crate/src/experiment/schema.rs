@@ -10,6 +10,7 @@ use crate::ordered::BTreeMap;
 use crate::record::Codec;
 use crate::script::expression::{Expr, Value};
 use crate::script::program::{Program, StatementKind};
+use crate::script::{Client, Topic};
 
 /// A text in both of the book's languages.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -114,16 +115,6 @@ impl Role {
     }
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Topic {
-    pub name: String,
-    pub partitions: i32,
-    pub replication_factor: i16,
-    /// Each partition's replicas, the preferred leader first. Empty: the cluster chooses.
-    pub assignment: Vec<Vec<i32>>,
-    pub config: BTreeMap<String, String>,
-}
-
 /// The properties of every simulated link.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Links {
@@ -133,57 +124,6 @@ pub struct Links {
     pub jitter: Duration,
     /// Bandwidth each way; 0 is unlimited.
     pub bytes_per_second: u64,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Client {
-    /// Also its `client.id`, unless the config says otherwise.
-    pub name: String,
-    pub kind: ClientKind,
-    /// Kafka's own keys; the run mode sets `bootstrap.servers`.
-    pub config: BTreeMap<String, String>,
-}
-
-impl Client {
-    /// This client with some settings replaced, or removed where the value is `None`.
-    pub(crate) fn with_overrides(&self, overrides: &BTreeMap<String, Option<String>>) -> Client {
-        let mut client = self.clone();
-        for (key, value) in overrides {
-            match value {
-                Some(value) => client.config.insert(key.clone(), value.clone()),
-                None => client.config.remove(key),
-            };
-        }
-        client
-    }
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ClientKind {
-    Producer,
-    Consumer,
-    Admin,
-    /// Sends Produce requests as its program writes them.
-    Raw,
-    /// A member of a share group (KIP-932).
-    ShareConsumer,
-}
-
-impl ClientKind {
-    /// The value of `kind` in a file.
-    pub(crate) const fn name(self) -> &'static str {
-        match self {
-            ClientKind::Producer => "producer",
-            ClientKind::Consumer => "consumer",
-            ClientKind::Admin => "admin",
-            ClientKind::Raw => "raw",
-            ClientKind::ShareConsumer => "share-consumer",
-        }
-    }
-
-    pub(crate) fn is_consumer(self) -> bool {
-        matches!(self, ClientKind::Consumer | ClientKind::ShareConsumer)
-    }
 }
 
 /// The name of the client that creates the topics during the warm-up.

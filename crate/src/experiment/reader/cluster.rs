@@ -1,28 +1,19 @@
-//! `[cluster]` and `[[topic]]`, and the check of all Kafka settings in a file.
-
-use std::collections::{BTreeMap, BTreeSet};
+//! `[cluster]` and `[[topic]]`.
 
 use super::limits::{NODES_MAX, PARTITIONS_MAX};
 use super::scenario::Reader;
 use super::section::{Config, Section, without_positions};
+use super::settings::Settings;
 use super::source::{At, Read};
-use crate::config::{BrokerConfigs, TOPIC_KEYS, check_topic_configs};
 use crate::controller::check_topic_name;
-use crate::experiment::{Client, Cluster, Experiment, Member, Role, ServerNode, Topic};
+use crate::experiment::{Cluster, Role, ServerNode, Topic};
+use crate::message::{Message, message};
 use crate::metadata::SUPPORTED_FEATURES;
 use crate::node::Rule;
+use crate::ordered::{BTreeMap, BTreeSet};
 use crate::raft::METADATA_TOPIC;
-use crate::script::syntax::did_you_mean;
 
 pub(super) const ROLES: [(&str, Role); 2] = [("broker", Role::Broker), ("controller", Role::Controller)];
-
-/// The settings of each node, topic and client, and where its table is. Parallel to their lists in the experiment.
-#[derive(Default)]
-pub(super) struct Settings {
-    pub nodes: Vec<At<Config>>,
-    pub topics: Vec<At<Config>>,
-    pub clients: Vec<At<Config>>,
-}
 
 impl<'a> Reader<'a> {
     /// Without any `[[cluster.node]]`, one node that is broker and controller.
@@ -33,7 +24,7 @@ impl<'a> Reader<'a> {
             shared = At { value: section.config("config"), byte: section.byte };
             let nodes = section.sections("node", "[[cluster.node]]");
             if let Some(extra) = nodes.get(NODES_MAX) {
-                let message = format!("this cluster has {} nodes, but the limit is {NODES_MAX}", nodes.len());
+                let message = message!("file-too-many-nodes", count = nodes.len(), max = NODES_MAX);
                 self.source.report(extra.error(message));
             }
             for node in nodes.into_iter().take(NODES_MAX) {
@@ -50,7 +41,7 @@ impl<'a> Reader<'a> {
             cluster.nodes.push(ServerNode { id: 1, roles, config });
             settings.nodes.push(shared);
         } else if !cluster.nodes.iter().any(|node| node.roles.contains(&Role::Controller)) {
-            self.source.report_at(shared.byte, "a cluster needs at least one node with the role `controller`");
+            self.source.report_at(shared.byte, message!("file-no-controller"));
         }
         cluster
     }
@@ -65,12 +56,12 @@ impl<'a> Reader<'a> {
         let next = nodes.iter().map(|node| node.id.saturating_add(1)).max().unwrap_or(1);
         let mut id = section.given("id", |section, key| section.int(key, None)).map_or(next, |id| id.value);
         if id < 0 || nodes.iter().any(|node| node.id == id) {
-            self.source.report_at(section.byte_of("id"), "a node's `id` must be unique and not negative");
+            self.source.report_at(section.byte_of("id"), message!("file-invalid-node-id"));
             id = next;
         }
         let mut roles = section.given("roles", |section, key| section.words(key, &ROLES));
         if roles.take_if(|roles| roles.is_empty()).is_some() {
-            self.source.report_at(section.byte_of("roles"), "`roles` needs \"broker\", \"controller\" or both");
+            self.source.report_at(section.byte_of("roles"), message!("file-no-roles"));
         }
         let roles = roles.unwrap_or_else(|| ROLES.map(|(_, role)| role).into());
         let mut config = shared.clone();
@@ -85,12 +76,12 @@ impl<'a> Reader<'a> {
         let read = |(name, level): (&String, &At<String>)| {
             let error = |message| self.source.error_at(level.byte, message);
             let Some(feature) = SUPPORTED_FEATURES.iter().find(|feature| feature.name == name) else {
-                let near = did_you_mean(name, SUPPORTED_FEATURES.iter().map(|feature| feature.name));
-                return Err(error(format!("there is no feature `{name}`{near}")));
+                let known = SUPPORTED_FEATURES.iter().map(|feature| feature.name);
+                return Err(error(message!("file-unknown-feature", name).suggesting(name, known)));
             };
             match level.value.parse().ok().filter(|level| (feature.min..=feature.max).contains(level)) {
                 Some(level) => Ok((name.clone(), level)),
-                None => Err(error(format!("`{name}` has a level from {} to {}", feature.min, feature.max))),
+                None => Err(error(message!("file-feature-level", name, min = feature.min, max = feature.max))),
             }
         };
         given.iter().filter_map(|feature| self.source.recover(read(feature))).collect()
@@ -111,16 +102,12 @@ impl<'a> Reader<'a> {
             let replication_factor =
                 self.count(&mut section, "replication_factor", implied.map(|(_, replicas)| replicas));
             if replication_factor as usize > brokers.len() {
-                let message = format!(
-                    "replication factor {replication_factor} needs as many brokers, but the cluster has {}: add a \
-                     [[cluster.node]] for each",
-                    brokers.len()
-                );
+                let message = message!("file-too-few-brokers", replication_factor, brokers = brokers.len());
                 self.source.report_at(section.byte_of("replication_factor"), message);
             }
             total += i64::from(partitions);
             if total > PARTITIONS_MAX {
-                let message = format!("the topics have {total} partitions, but the limit is {PARTITIONS_MAX}");
+                let message = message!("file-too-many-partitions", total, max = PARTITIONS_MAX);
                 self.source.report_at(section.byte_of("partitions"), message);
                 total = 0;
             }
@@ -150,9 +137,9 @@ impl<'a> Reader<'a> {
         };
         match implied {
             Some(implied) if implied != given.value => {
-                self.source.report_at(given.byte, format!("`assignment` makes this {implied}: remove `{key}`"));
+                self.source.report_at(given.byte, message!("file-assignment-differs", implied, key));
             }
-            _ if given.value < 1 => self.source.report_at(given.byte, format!("`{key}` must be at least 1")),
+            _ if given.value < 1 => self.source.report_at(given.byte, message!("file-at-least-one", key)),
             _ => {}
         }
         implied.unwrap_or(given.value.max(1))
@@ -162,83 +149,26 @@ impl<'a> Reader<'a> {
     fn assignment(&self, section: &mut Section<'a>, brokers: &[i32]) -> Read<Vec<Vec<i32>>> {
         let At { value: assignment, byte } = section.int_lists("assignment")?;
         if let Some(unknown) = assignment.iter().flatten().find(|id| !brokers.contains(id)) {
-            return Err(self.source.error_at(byte, format!("there is no broker {unknown}")));
+            return Err(self.source.error_at(byte, message!("file-unknown-broker", unknown)));
         }
         let replicas = assignment.first().map_or(0, Vec::len);
         let is_valid = |list: &Vec<i32>| list.len() == replicas && BTreeSet::from_iter(list).len() == replicas;
         if replicas == 0 || !assignment.iter().all(is_valid) {
-            let message =
-                "`assignment` needs the same number of different brokers for each partition, e.g. [[1, 2], [2, 3]]";
+            let message = message!("file-invalid-assignment");
             return Err(self.source.error_at(byte, message));
         }
         Ok(assignment)
     }
-
-    /// Validates every setting with the parser of the process that uses it.
-    pub(super) fn check_settings(&self, experiment: &Experiment, settings: &Settings) {
-        // Nodes share the keys of `[cluster]`; an error in one of those is reported once.
-        let mut reported = BTreeSet::new();
-        let mut controller = None;
-        let has_controller = experiment.cluster.nodes.iter().any(|node| node.roles.contains(&Role::Controller));
-        for (node, config) in experiment.cluster.nodes.iter().zip(&settings.nodes).filter(|_| has_controller) {
-            let start = |config| Member::server(experiment, &ServerNode { config, ..node.clone() });
-            let server =
-                self.check_config(config, &mut reported, |config| start(config).map_err(|bad| bad.to_string()));
-            controller = controller.or(server.filter(|_| node.roles.contains(&Role::Controller)));
-        }
-        if let Some(server) = controller.as_ref().and_then(Member::as_server) {
-            let broker = BrokerConfigs { node: None, cluster: None, server: server.config() };
-            for config in &settings.topics {
-                self.check_config(config, &mut reported, |config| check_topic_config(&config, broker));
-            }
-        }
-        for (client, config) in experiment.clients.iter().zip(&settings.clients) {
-            let start = |config| Member::client(experiment, &Client { config, ..client.clone() });
-            self.check_config(config, &mut reported, |config| start(config).map_err(|bad| bad.to_string()));
-        }
-    }
-
-    /// Reports each error of `check` at the key that it names first, and checks again without that key.
-    fn check_config<T>(
-        &self,
-        config: &At<Config>,
-        reported: &mut BTreeSet<usize>,
-        check: impl Fn(BTreeMap<String, String>) -> Result<T, String>,
-    ) -> Option<T> {
-        let mut remaining = config.value.clone();
-        while !self.source.is_full() {
-            let message = match check(without_positions(&remaining)) {
-                Ok(value) => return Some(value),
-                Err(message) => message,
-            };
-            let mut words = message.split(|c: char| c.is_whitespace() || "`'\",:;()=".contains(c));
-            let setting = words.find_map(|word| remaining.remove(word.trim_end_matches('.')));
-            let byte = setting.as_ref().map_or(config.byte, |setting| setting.byte);
-            if reported.insert(byte) {
-                self.source.report_at(byte, message);
-            }
-            setting?;
-        }
-        None
-    }
 }
 
 /// `taken` has the earlier names with `.` for `_`: Kafka rejects names that differ only in those.
-fn check_new_topic_name(name: &str, taken: &mut BTreeSet<String>) -> Result<(), String> {
-    check_topic_name(name)?;
+fn check_new_topic_name(name: &str, taken: &mut BTreeSet<String>) -> Result<(), Message> {
+    check_topic_name(name).map_err(Message::verbatim)?;
     if name == METADATA_TOPIC {
-        return Err(format!("`{name}` is Kafka's internal metadata topic: choose another name"));
+        return Err(message!("file-metadata-topic", name));
     }
     if !taken.insert(name.replace('_', ".")) {
-        return Err(format!("there is already a topic `{name}`, or one that differs only in `.` and `_`"));
+        return Err(message!("file-duplicate-topic", name));
     }
     Ok(())
-}
-
-fn check_topic_config(config: &BTreeMap<String, String>, broker: BrokerConfigs<'_>) -> Result<(), String> {
-    if let Some(key) = config.keys().find(|key| TOPIC_KEYS.find(key).is_none()) {
-        let near = did_you_mean(key, TOPIC_KEYS.keys().map(|key| key.name));
-        return Err(format!("`{key}` is not a topic setting{near}"));
-    }
-    check_topic_configs(config, broker).map_err(|error| error.to_string())
 }

@@ -3,7 +3,9 @@
 use super::section::Section;
 use super::source::Read;
 use crate::experiment::ConsoleSetup;
-use crate::script::syntax::{excerpt, is_bare};
+use crate::message::message;
+use crate::script::syntax::is_bare;
+use crate::spelling::excerpt;
 
 /// What fits in the empty console of a phone.
 const COMMANDS_MAX: usize = 8;
@@ -15,18 +17,18 @@ pub(super) fn read(mut section: Section<'_>) -> Read<ConsoleSetup> {
     let source = section.source;
     let commands = section.optional("commands", Section::one_or_more_texts)?.unwrap_or_default();
     if commands.len() > COMMANDS_MAX {
-        let message = format!("at most {COMMANDS_MAX} commands are suggested: remove one");
+        let message = message!("file-too-many-commands", max = COMMANDS_MAX);
         source.report_at(section.byte_of("commands"), message);
     }
     let mut setup = ConsoleSetup { commands, ..ConsoleSetup::default() };
     // As with settings, `client.properties = …` needs no quotes.
     for (path, text) in section.config("files") {
         let problem = if !path.chars().all(|c| is_bare(c) || c == '/') || path.is_empty() {
-            format!("`{}` cannot name a file: use letters, digits, `.`, `_`, `-` and `/`", excerpt(&path))
+            message!("file-invalid-console-path", path = excerpt(&path))
         } else if text.value.len() > FILE_KIB_MAX << 10 {
-            format!("a file of the console can have at most {FILE_KIB_MAX} KiB")
+            message!("file-console-file-too-large", max = FILE_KIB_MAX)
         } else if setup.files.len() == FILES_MAX {
-            format!("the console can have at most {FILES_MAX} files")
+            message!("file-too-many-console-files", max = FILES_MAX)
         } else {
             setup.files.insert(path.trim_start_matches("./").to_string(), text.value);
             continue;

@@ -4,7 +4,8 @@ use std::ops::Range;
 
 use serde::Serialize;
 
-use super::{Catalog, FileError, check_lesson};
+use super::{Catalog, ReadError, check_lesson};
+use crate::message::{Argument, Message};
 use crate::ordered::BTreeMap;
 use crate::script::syntax::{is_bare, split_string};
 use crate::script::{expression, program};
@@ -18,6 +19,8 @@ pub struct Diagnostic {
     pub from: u32,
     pub to: u32,
     pub message: String,
+    /// `message` in every language.
+    pub(crate) text: Message,
     /// The file runs in spite of it.
     pub is_warning: bool,
 }
@@ -86,18 +89,16 @@ pub(crate) fn diagnose(text: &str, catalog: Option<Catalog<'_>>) -> Vec<Diagnost
     let offset = |byte: usize| text[..byte].encode_utf16().count() as u32;
     let checked = check_lesson("", FILE, text, catalog);
     let is_warning = checked.is_ok();
-    let diagnostic = |error: FileError| match error.file == FILE {
-        true => {
-            let Range { start, end } = span(text, &error);
-            Diagnostic { from: offset(start), to: offset(end), message: error.message, is_warning }
-        }
-        false => Diagnostic { from: 0, to: 0, message: error.to_string(), is_warning },
+    let diagnostic = |error: ReadError| {
+        let (range, text) =
+            if error.file == FILE { (span(text, &error), error.message) } else { (0..0, error.to_message()) };
+        Diagnostic { from: offset(range.start), to: offset(range.end), message: text.to_string(), text, is_warning }
     };
-    checked.map_or_else(|errors| errors, |lesson| lesson.warnings).into_iter().map(diagnostic).collect()
+    checked.map_or_else(|errors| errors, |lesson| lesson.translated_warnings()).into_iter().map(diagnostic).collect()
 }
 
 /// The bytes of the token that an error points at. It is empty at the end of a line.
-pub(crate) fn span(text: &str, error: &FileError) -> Range<usize> {
+pub(crate) fn span(text: &str, error: &ReadError) -> Range<usize> {
     let mut rest = text.strip_prefix('\u{feff}').unwrap_or(text);
     for _ in 1..error.line {
         rest = rest.split_once('\n').map_or("", |(_, after)| after);

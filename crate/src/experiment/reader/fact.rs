@@ -6,6 +6,7 @@ use super::scenario::{Reader, both};
 use super::section::{Node, ONLY_KEY, Section, int_of, literal};
 use super::source::{At, Read};
 use crate::experiment::{Book, Expected, Fact, FactKind, Source as Recorded};
+use crate::message::{Argument, Message, message};
 use crate::script::Names;
 use crate::script::expression::{self, Expr, Type, Value};
 use crate::script::syntax::duration;
@@ -27,8 +28,7 @@ impl<'a> Reader<'a> {
             let byte = section.byte_of("name");
             let fact = self.fact(section, names);
             if !fact.name.is_empty() && facts.iter().any(|other| other.name == fact.name) {
-                self.source
-                    .report_at(byte, format!("there is already a fact `{}`: give each a unique `name`", fact.name));
+                self.source.report_at(byte, message!("file-duplicate-fact", name = fact.name));
             }
             if !self.knobs.judges(&condition, self.choices) {
                 unjudged.push(fact.name.clone());
@@ -43,15 +43,16 @@ impl<'a> Reader<'a> {
         let name = section.given("name", Section::text).filter(|name| !name.value.trim().is_empty());
         let text = section.given("text", Section::localized);
         let is = section.checked("is", Section::text);
-        let parse = |is: At<&str>| expression::typed(is.value, names).map_err(|error| self.source.inside(is, &error));
+        let parse =
+            |is: At<&str>| expression::parse_fact(is.value, names).map_err(|error| self.source.inside(is, &error));
         let (expr, found) = is.and_then(|is| self.source.recover(parse(is))).unzip();
         let kind = section.given("kind", |section, key| section.word(key, &KINDS)).unwrap_or(FactKind::Structural);
         let expected = match (section.value("expected"), found) {
             (Some(node), Some(found)) => self.source.recover(self.expected(node, found)),
             (None, Some(Type::Truth)) => Some(Expected::Value(Value::Bool(true))),
             (None, Some(_)) if kind == FactKind::Structural => {
-                let what = "a value, or a range { min = …, max = … }";
-                section.checked("expected", |section, key| section.needed(key, what)).and(None)
+                let what = message!("file-a-value-or-range");
+                section.checked("expected", |section, key| section.needed(key, &what)).and(None)
             }
             _ => None,
         };
@@ -72,41 +73,43 @@ impl<'a> Reader<'a> {
 
     /// What an expression of type `found` is compared with.
     fn expected(&self, node: &'a Node<'a>, found: Type) -> Read<Expected> {
-        let mismatch = |given: &str, fix: &str| {
-            self.source.error_at(node.span().start, format!("`expected` is {given}, but `is` gives {found}{fix}"))
+        let mismatch = |given: &dyn Argument, fix: Option<Message>| {
+            let message = message!("file-expected-type", given, found);
+            self.source.error_at(node.span().start, fix.map(|fix| message.with_detail(&fix)).unwrap_or(message))
         };
-        let use_count = if matches!(found, Type::List | Type::Texts) { ": use count(…)" } else { "" };
+        let use_count = matches!(found, Type::List | Type::Texts).then(|| message!("file-use-count"));
         if node.get_ref().is_table() {
-            let range = self.range(Section::of(self.source, "a range", node)?)?;
-            return if found == Type::Number { Ok(range) } else { Err(mismatch("a range", use_count)) };
+            let range = self.range(Section::of(self.source, message!("file-a-range"), node)?)?;
+            return if found == Type::Number { Ok(range) } else { Err(mismatch(&message!("file-a-range"), use_count)) };
         }
         Ok(Expected::Value(match (literal(self.source, node)?, found) {
             (value, _) if type_of(&value) == found => value,
             (Value::List(list), Type::Texts) if list.is_empty() => Value::Texts(Vec::new()),
             (Value::Text(_), Type::Number) if let Some(ms) = number(node) => Value::Int(ms),
-            (Value::Text(_), Type::Number | Type::Truth) => return Err(mismatch("a string", ": remove the quotes")),
-            (Value::Int(_), _) => return Err(mismatch("a number", use_count)),
-            (value, _) => return Err(mismatch(&type_of(&value).to_string(), "")),
+            (Value::Text(_), Type::Number | Type::Truth) => {
+                return Err(mismatch(&Type::Text, Some(message!("file-remove-quotes"))));
+            }
+            (Value::Int(_), _) => return Err(mismatch(&Type::Number, use_count)),
+            (value, _) => return Err(mismatch(&type_of(&value), None)),
         }))
     }
 
     fn range(&self, mut section: Section<'a>) -> Read<Expected> {
-        let mut end = |key| {
-            let wrong = |node: &Node<'_>| {
-                self.source.error_at(node.span().start, format!("`{key}` must be a whole number or a duration"))
-            };
+        let mut end = |key: &'static str| {
+            let wrong =
+                |node: &Node<'_>| self.source.error_at(node.span().start, message!("file-invalid-range-end", key));
             section.value(key).map(|node| number(node).ok_or_else(|| wrong(node))).transpose()
         };
         let (min, max) = (end("min")?, end("max")?);
         if min.zip(max).is_some_and(|(min, max)| min > max) {
-            return Err(section.error("`min` is greater than `max`"));
+            return Err(section.error(message!("file-empty-range")));
         }
         section.finish();
         Ok(Expected::Range { min, max })
     }
 
     fn book(&self, mut section: Section<'a>) -> Read<Book> {
-        let value = literal(self.source, section.needed("value", "the figure in the book")?)?;
+        let value = literal(self.source, section.needed("value", &message!("file-book-figure"))?)?;
         let source = self.recorded(section.text("source")?)?;
         section.finish();
         Ok(Book { value, source })
@@ -119,8 +122,7 @@ impl<'a> Reader<'a> {
                 Ok(Recorded { file: file.to_string(), pointer: pointer.to_string() })
             }
             _ => {
-                let message =
-                    "`source` must be a file and a pointer into it, e.g. tests/oracle/facts/acks0.json#/stable/sent";
+                let message = message!("file-invalid-source");
                 Err(self.source.error_at(text.byte, message))
             }
         }

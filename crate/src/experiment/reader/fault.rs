@@ -9,43 +9,59 @@ use crate::experiment::{
     Direction, Fault, FaultKind, FaultTransition, FrameFault, NodeSelector, Party, Restart, Role, ServerNode, StopMode,
     Until, When,
 };
+use crate::message::message;
 use crate::node::Duration;
 use crate::script::Names;
 use crate::script::expression::{self, Expr};
-use crate::script::syntax::did_you_mean;
 use crate::sim::{FrameAction, Verb};
 use crate::wire::api;
 
-/// The verbs of `kind`, which can also be `frame`.
-const KINDS: [Verb; 7] =
-    [Verb::Kill, Verb::Shutdown, Verb::PowerCut, Verb::DiskLost, Verb::Pause, Verb::CutLink, Verb::LogDirFails];
+/// The value of `kind`, which decides what other keys a fault has.
+#[derive(Clone, Copy)]
+enum Kind {
+    /// With the reader of the keys that say how the node stops.
+    Down(fn(&mut Section<'_>) -> Read<StopMode>),
+    Pause,
+    CutLink,
+    LogDir,
+    Frame,
+}
+
+const KINDS: [(&str, Kind); 8] = [
+    (Verb::Kill.name(), Kind::Down(kill)),
+    (Verb::Shutdown.name(), Kind::Down(|_| Ok(StopMode::Shutdown))),
+    (Verb::PowerCut.name(), Kind::Down(power_cut)),
+    (Verb::DiskLost.name(), Kind::Down(|_| Ok(StopMode::DiskLost))),
+    (Verb::Pause.name(), Kind::Pause),
+    (Verb::CutLink.name(), Kind::CutLink),
+    (Verb::LogDirFails.name(), Kind::LogDir),
+    ("frame", Kind::Frame),
+];
 
 /// The verbs of a frame fault's `action`.
 const ACTIONS: [Verb; 4] = [Verb::Hold, Verb::CutBefore, Verb::CutAfter, Verb::SendAgain];
 
 impl<'a> Reader<'a> {
     pub(super) fn fault(&self, mut section: Section<'a>, names: &Names<'_>, nodes: &[ServerNode]) -> Read<Fault> {
-        let kinds = KINDS.iter().map(|verb| (verb.name(), Some(*verb)));
-        let kind = section.word("kind", &kinds.chain([("frame", None)]).collect::<Vec<_>>())?;
-        let (begins, what) = match kind {
-            None => self.frame_fault(&mut section, names, nodes)?,
-            Some(Verb::CutLink) => {
+        let (begins, what) = match section.word("kind", &KINDS)? {
+            Kind::Frame => self.frame_fault(&mut section, names, nodes)?,
+            Kind::CutLink => {
                 let between = self.link(&mut section, names)?;
                 let one_way = section.truth("one_way", false)?;
                 let begins = self.when(&mut section, None, names)?;
                 (begins, FaultKind::CutLink { between, one_way, ends: self.ends(&mut section, names)? })
             }
-            Some(Verb::Pause) => {
+            Kind::Pause => {
                 let node = self.node_selector(&mut section, names)?;
                 let begins = self.when(&mut section, None, names)?;
                 (begins, FaultKind::Pause { node, ends: self.ends(&mut section, names)? })
             }
-            Some(Verb::LogDirFails) => {
+            Kind::LogDir => {
                 let node = self.node_selector(&mut section, names)?;
                 let log_dir = self.log_dir(&mut section, &node, nodes)?;
                 (self.when(&mut section, None, names)?, FaultKind::LogDir { node, log_dir })
             }
-            Some(verb) => {
+            Kind::Down(read_stop_mode) => {
                 let node = self.node_selector(&mut section, names)?;
                 let begins = self.when(&mut section, None, names).inspect_err(|_| {
                     // Also reports an error in the restart's keys.
@@ -56,21 +72,7 @@ impl<'a> Reader<'a> {
                         names,
                     ));
                 })?;
-                let how = match verb {
-                    Verb::Shutdown => StopMode::Shutdown,
-                    Verb::DiskLost => StopMode::DiskLost,
-                    Verb::PowerCut if section.value("bytes").is_some() => {
-                        if section.has("batches") {
-                            return Err(section.error("a power cut loses either `batches` or `bytes`: remove one"));
-                        }
-                        StopMode::TornWrite { bytes: section.int("bytes", None)?.value }
-                    }
-                    Verb::PowerCut => {
-                        let batches = section.optional("batches", |section, key| section.int(key, None))?;
-                        StopMode::PowerCut { batches: batches.map(|at| at.value) }
-                    }
-                    _ => StopMode::Kill { dying: section.milliseconds("dying_ms")?.value },
-                };
+                let how = read_stop_mode(&mut section)?;
                 let restart = self.restart(&mut section, &begins, &how, names)?;
                 (begins, FaultKind::Down { node, how, restart })
             }
@@ -85,7 +87,7 @@ impl<'a> Reader<'a> {
             return self.node(section, names).map(NodeSelector::Node);
         }
         let text = section.text("node")?;
-        let expr = expression::node(text.value, names).map_err(|error| self.source.inside(text, &error))?;
+        let expr = expression::parse_node(text.value, names).map_err(|error| self.source.inside(text, &error))?;
         Ok(NodeSelector::Told(expr))
     }
 
@@ -106,7 +108,7 @@ impl<'a> Reader<'a> {
             let log_dirs = node.config.get("log.dirs").or(node.config.get("log.dir"));
             let count = log_dirs.map_or(1, |log_dirs| list(log_dirs).len());
             if log_dir.value as usize >= count {
-                let message = format!("`log_dir` counts from 0, and node {} has {count} in `log.dirs`", node.id);
+                let message = message!("file-unknown-log-dir", node = node.id, count);
                 return Err(self.source.error_at(log_dir.byte, message));
             }
         }
@@ -123,8 +125,7 @@ impl<'a> Reader<'a> {
         match (parties.next(), parties.next(), parties.next()) {
             (Some(one), Some(other), None) if one != other => Ok([one, other]),
             _ => {
-                let message =
-                    "`between` names the two ends of a link: nodes by id, clients by name, e.g. [1, \"reader\"]";
+                let message = message!("file-invalid-link");
                 Err(self.source.error_at(byte, message))
             }
         }
@@ -156,9 +157,7 @@ impl<'a> Reader<'a> {
             let after = Duration(start.value.0.saturating_sub(from.0));
             match after > dying {
                 true => Ok(Some(Until::After(after))),
-                false => Err(self
-                    .source
-                    .error_at(start.byte, format!("`{key}` must be later than the crash, including `dying_ms`"))),
+                false => Err(self.source.error_at(start.byte, message!("file-restart-too-early", key))),
             }
         };
         // `start_at` is converted to a duration, which needs a fixed start.
@@ -168,9 +167,9 @@ impl<'a> Reader<'a> {
         let mut starts = [at, later, once].into_iter().flatten();
         match (starts.next(), starts.next()) {
             (Some(when), None) => Ok(Some(Restart { when, boot: boot.value })),
-            (Some(_), Some(_)) => Err(section.error("give only one of `start_at`, `start_after` and `start_when`")),
+            (Some(_), Some(_)) => Err(section.error(message!("file-several-restarts"))),
             (None, _) if section.has("boot_ms") => {
-                let message = "`boot_ms` needs a `start_at`, `start_after` or `start_when`";
+                let message = message!("file-boot-without-restart");
                 Err(self.source.error_at(boot.byte, message))
             }
             (None, _) => Ok(None),
@@ -193,7 +192,7 @@ impl<'a> Reader<'a> {
         let direction = direction(section)?;
         let nth = section.int::<u64>("nth", Some(1))?;
         if nth.value == 0 {
-            return Err(self.source.error_at(nth.byte, "`nth` counts from 1"));
+            return Err(self.source.error_at(nth.byte, message!("file-nth-is-zero")));
         }
         let begins = self.when(section, Some(Duration::ZERO), names)?;
         let action = self.frame_action(section, direction)?;
@@ -206,14 +205,13 @@ impl<'a> Reader<'a> {
         let verb = section.word("action", &ACTIONS.map(|verb| (verb.name(), verb)))?;
         let span = match verb {
             Verb::SendAgain if direction == Direction::Response => {
-                let message =
-                    "`send-again` needs `direction = \"request\"`: a client cannot handle a duplicate response";
+                let message = message!("file-duplicate-response");
                 return Err(self.source.error_at(word.byte, message));
             }
             Verb::SendAgain => return Ok(FrameAction::SendAgain),
             _ => section.duration("for", (verb != Verb::Hold).then_some(Duration::ZERO))?.value,
         };
-        verb.on_frame(span).ok_or_else(|| self.source.error_at(word.byte, "this action does not apply to a frame"))
+        verb.on_frame(span).ok_or_else(|| self.source.error_at(word.byte, message!("file-not-a-frame-action")))
     }
 
     /// `at` or `when`; without either the default, if there is one.
@@ -228,8 +226,23 @@ impl<'a> Reader<'a> {
 
     fn condition(&self, section: &mut Section<'a>, key: &'static str, names: &Names<'_>) -> Read<Expr> {
         let condition = section.text(key)?;
-        expression::condition(condition.value, names).map_err(|error| self.source.inside(condition, &error))
+        expression::parse_condition(condition.value, names).map_err(|error| self.source.inside(condition, &error))
     }
+}
+
+fn kill(section: &mut Section<'_>) -> Read<StopMode> {
+    Ok(StopMode::Kill { dying: section.milliseconds("dying_ms")?.value })
+}
+
+fn power_cut(section: &mut Section<'_>) -> Read<StopMode> {
+    if section.value("bytes").is_none() {
+        let batches = section.optional("batches", |section, key| section.int(key, None))?;
+        return Ok(StopMode::PowerCut { batches: batches.map(|at| at.value) });
+    }
+    if section.has("batches") {
+        return Err(section.error(message!("file-batches-and-bytes")));
+    }
+    Ok(StopMode::TornWrite { bytes: section.int("bytes", None)?.value })
 }
 
 /// The conditions on which a fault begins and ends.
@@ -239,9 +252,9 @@ pub(super) fn conditions_of(fault: &Fault) -> impl Iterator<Item = &Expr> {
 
 pub(super) fn check_exists(source: Source<'_>, party: &Party, byte: usize, names: &Names<'_>) -> Read<()> {
     let message = match party {
-        Party::Node(node) if !names.nodes.contains(node) => format!("there is no node {node}"),
+        Party::Node(node) if !names.nodes.contains(node) => message!("no-such-node", id = node),
         Party::Client(name) if !names.clients.contains(&name.as_str()) => {
-            format!("there is no client `{name}`{}", did_you_mean(name, names.clients.iter().copied()))
+            message!("no-such-client", name).suggesting(name, names.clients.iter().copied())
         }
         _ => return Ok(()),
     };

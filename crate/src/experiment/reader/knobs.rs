@@ -2,10 +2,11 @@
 
 use toml::de::{DeTable, DeValue};
 
-use super::section::{Node, Section, scalar_text, translations, trimmed};
+use super::section::{Node, Section, must_be, quoted, scalar_text, translations, trimmed};
 use super::source::{At, Read, Source};
 use crate::experiment::lesson::check_choice;
 use crate::experiment::{Knob, KnobValue, UnknownChoice, Variant};
+use crate::message::{Argument, message};
 use crate::ordered::BTreeMap;
 use crate::script::syntax::is_bare;
 
@@ -50,18 +51,18 @@ impl Knobs {
         let mut knobs = Knobs::default();
         for mut section in root.sections("knob", "[[knob]]") {
             if knobs.all.len() == KNOBS_MAX {
-                return Err(section.error(format!("a lesson has at most {KNOBS_MAX} knobs: remove one")));
+                return Err(section.error(message!("file-too-many-knobs", max = KNOBS_MAX)));
             }
             if section.has("only") {
-                return Err(
-                    section.error("a [[knob]] cannot have `only`: every knob exists for all values of the others")
-                );
+                return Err(section.error(message!("file-knob-with-only")));
             }
             knobs.add(&mut section)?;
             let combinations: usize = knobs.all.iter().map(|knob| knob.values.len()).product();
             if combinations > COMBINATIONS_MAX {
-                return Err(section.error(format!(
-                    "the knobs have {combinations} combinations, but at most {COMBINATIONS_MAX} are allowed: remove some values"
+                return Err(section.error(message!(
+                    "file-too-many-combinations",
+                    combinations,
+                    max = COMBINATIONS_MAX
                 )));
             }
             section.finish();
@@ -73,11 +74,10 @@ impl Knobs {
         let source = section.source;
         let At { value: name, byte } = section.text("name")?;
         if name.is_empty() || !name.chars().all(is_bare) {
-            return Err(source
-                .error_at(byte, "a knob's name consists of letters or Chinese characters, digits, `.`, `_` and `-`"));
+            return Err(source.error_at(byte, message!("file-invalid-knob-name")));
         }
         if self.all.iter().any(|knob| knob.name == name) {
-            return Err(source.error_at(byte, format!("there is already a knob `{name}`: rename one")));
+            return Err(source.error_at(byte, message!("file-duplicate-knob", name)));
         }
         let label = section.optional("label", Section::localized)?;
         let values = read_values(section)?;
@@ -88,7 +88,7 @@ impl Knobs {
             check_value(source, &knob, &knob.default, node.span().start)?;
         }
         for (value, node) in by_value(section, "labels", &knob)? {
-            let label = trimmed(translations(source, "a label", node)?);
+            let label = trimmed(translations(source, message!("file-a-label"), node)?);
             knob.values
                 .iter_mut()
                 .filter(|known| known.value == value)
@@ -103,16 +103,14 @@ impl Knobs {
     fn read_twins(&mut self, section: &mut Section<'_>, knob: &Knob) -> Read<()> {
         for (value, node) in by_value(section, "experiments", knob)? {
             let byte = node.span().start;
-            let error = |message: &str| section.source.error_at(byte, message);
-            let name = node.get_ref().as_str().ok_or_else(|| error("expected the name of a built-in experiment"))?;
+            let error = |message| section.source.error_at(byte, message);
+            let name = node.get_ref().as_str().ok_or_else(|| error(message!("file-expected-twin")))?;
             if value == knob.default {
-                return Err(error(
-                    "a knob's default runs this file's own scenario: name twins only for its other values",
-                ));
+                return Err(error(message!("file-twin-for-default")));
             }
             let twins = self.twins.get_or_insert_with(|| Twins { knob: knob.name.clone(), by_value: BTreeMap::new() });
             if twins.knob != knob.name {
-                return Err(error("only one knob can have `experiments`: use switches for the others"));
+                return Err(error(message!("file-several-twin-knobs")));
             }
             twins.by_value.insert(value, At { value: name.to_string(), byte });
         }
@@ -128,8 +126,8 @@ impl Knobs {
         self.all.iter().find(|knob| knob.name == name).ok_or_else(|| {
             let knobs: Vec<String> = self.all.iter().map(|knob| knob.name.clone()).collect();
             match knobs.is_empty() {
-                true => source.error_at(byte, format!("unknown knob `{name}`: declare it in a [[knob]]")),
-                false => source.error_at(byte, UnknownChoice::Knob { name: name.to_string(), knobs }.to_string()),
+                true => source.error_at(byte, message!("file-undeclared-knob", name)),
+                false => source.error_at(byte, UnknownChoice::Knob { name: name.to_string(), knobs }.to_message()),
             }
         })
     }
@@ -168,8 +166,7 @@ impl Knobs {
     /// `{ acks = ["0", "1"], commit = "before" }`, as the value of `key`.
     pub fn condition(&self, source: Source<'_>, key: &str, node: &Node<'_>) -> Read<Condition> {
         let DeValue::Table(table) = node.get_ref() else {
-            let message =
-                format!("`{key}` must be a table of knobs and their values, e.g. {{ acks = [\"0\", \"1\"] }}");
+            let message = message!("file-invalid-knob-condition", key);
             return Err(source.error_at(node.span().start, message));
         };
         let mut condition = Condition::new();
@@ -177,7 +174,9 @@ impl Knobs {
             let knob = self.named(source, name.get_ref(), name.span().start)?;
             let nodes = listed.get_ref().as_array().map_or(std::slice::from_ref(listed), |array| array);
             if nodes.is_empty() {
-                return Err(source.error_at(listed.span().start, format!("name at least one value of `{}`", knob.name)));
+                return Err(
+                    source.error_at(listed.span().start, message!("file-empty-knob-condition", knob = knob.name))
+                );
             }
             let read = |node: &Node<'_>| {
                 let value = read_value(source, node)?;
@@ -202,9 +201,7 @@ impl Knobs {
                     && (a.experiment != b.experiment || a.presentation != b.presentation)
             };
             if !variants.iter().any(|a| variants.iter().any(|b| shows_effect(a, b))) {
-                let message = format!(
-                    "knob `{name}` changes nothing: use it in a value, e.g. {{ knob = \"{name}\" }}, or in `only`"
-                );
+                let message = message!("file-unused-knob", name);
                 return Err(source.error_at(*byte, message));
             }
         }
@@ -219,26 +216,25 @@ pub(super) fn matches(condition: &Condition, choices: &Choices) -> bool {
 
 pub(super) fn check_value(source: Source<'_>, knob: &Knob, value: &str, byte: usize) -> Read<()> {
     check_choice(std::slice::from_ref(knob), &knob.name, value)
-        .map_err(|error| source.error_at(byte, error.to_string()))
+        .map_err(|error| source.error_at(byte, error.to_message()))
 }
 
 fn read_value(source: Source<'_>, node: &Node<'_>) -> Read<String> {
-    scalar_text(node)
-        .ok_or_else(|| source.error_at(node.span().start, "a knob's value is a string, a whole number, true or false"))
+    scalar_text(node).ok_or_else(|| source.error_at(node.span().start, message!("file-knob-value-type")))
 }
 
 fn read_values(section: &mut Section<'_>) -> Read<Vec<KnobValue>> {
-    let At { value: nodes, byte } = section.list("values", "a list of at least two values")?;
+    let what = message!("file-a-value-list");
+    let At { value: nodes, byte } = section.list("values", &what)?;
     let mut values: Vec<KnobValue> = Vec::new();
     for node in nodes {
         let value = read_value(section.source, node)?;
         let problem = if value.is_empty() || !value.chars().all(is_bare) {
-            "a knob's value consists of letters or Chinese characters, digits, `.`, `_` and `-`: give it a short name, and \
-             use `labels` and a switch for the rest"
+            message!("file-invalid-knob-value")
         } else if [SWITCH_KEY, ELSE_KEY].contains(&value.as_str()) {
-            "`knob` and `else` are keys of a switch: give this value another name"
+            message!("file-reserved-knob-value")
         } else if values.iter().any(|known| known.value == value) {
-            "this value is listed twice: remove one"
+            message!("file-duplicate-knob-value")
         } else {
             values.push(KnobValue { value, label: None });
             continue;
@@ -246,7 +242,7 @@ fn read_values(section: &mut Section<'_>) -> Read<Vec<KnobValue>> {
         return Err(section.source.error_at(node.span().start, problem));
     }
     if values.len() < 2 {
-        return Err(section.source.error_at(byte, "`values` must be a list of at least two values"));
+        return Err(section.source.error_at(byte, must_be(&quoted("values"), &what)));
     }
     Ok(values)
 }

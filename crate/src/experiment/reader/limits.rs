@@ -1,8 +1,9 @@
 //! Limits on the size of an experiment, so that a typo gets an error instead of exhausting memory.
 
 use crate::experiment::{Experiment, Topic};
+use crate::message::message;
 use crate::script::program::{Action, Datum, Program, StatementKind, Step};
-use crate::script::syntax::SyntaxError;
+use crate::script::syntax::ParseError;
 
 pub(super) const NODES_MAX: usize = 50;
 pub(super) const CLIENTS_MAX: usize = 500;
@@ -14,7 +15,7 @@ pub(super) const PARTITIONS_MAX: i64 = 10_000;
 const DATA_MAX_MIB: u64 = 512;
 
 /// Adds the bytes that a program sends, prints and stores to `total`. A loop without a count is taken to run once.
-pub(super) fn add_data(experiment: &Experiment, program: &Program, total: &mut u64) -> Result<(), SyntaxError> {
+pub(super) fn add_data(experiment: &Experiment, program: &Program, total: &mut u64) -> Result<(), ParseError> {
     // The end of each open `repeat`, and how often its body runs.
     let mut repeats: Vec<(usize, u64)> = Vec::new();
     for (index, step) in program.steps.iter().enumerate() {
@@ -25,11 +26,7 @@ pub(super) fn add_data(experiment: &Experiment, program: &Program, total: &mut u
         }
         *total = total.saturating_add(bytes_of(step, &experiment.topics).saturating_mul(iterations));
         if *total > DATA_MAX_MIB << 20 {
-            let message = format!(
-                "with this line the programs write {} MiB, counting replicas, but the limit is {DATA_MAX_MIB} MiB: \
-                 use fewer or smaller records",
-                total.div_ceil(1 << 20)
-            );
+            let message = message!("file-too-much-data", total = total.div_ceil(1 << 20), max = DATA_MAX_MIB);
             return Err(program.error_at(step, message));
         }
     }

@@ -8,6 +8,7 @@
 mod cluster;
 mod console;
 pub(crate) mod editor;
+mod error;
 mod fact;
 mod fault;
 mod knobs;
@@ -17,24 +18,28 @@ mod presentation;
 mod references;
 mod scenario;
 mod section;
+mod settings;
 mod source;
 mod switch;
+mod toml_error;
 
-pub(crate) use self::scenario::DEFAULT_APIS;
 use std::borrow::Cow;
 use std::cell::RefCell;
 
 use toml::de::DeTable;
 
+pub use self::error::FileError;
+pub(crate) use self::error::ReadError;
 use self::knobs::{Choices, Knobs, describe};
+pub(crate) use self::scenario::DEFAULT_APIS;
 use self::scenario::Reader;
 use self::section::Section;
-pub use self::source::FileError;
 use self::source::{At, Read, Source};
 use super::{Experiment, Lesson, Presentation, Variant};
+use crate::message::{Language, message};
 use crate::pasted::Pasted;
 use crate::script::Names;
-use crate::script::syntax::did_you_mean;
+use crate::sorting::SharedSort;
 
 /// The top-level keys that describe the lesson. All others describe the scenario, which a twin replaces.
 const LESSON_KEYS: [&str; 7] = ["lesson", "knob", "counter", "bar", "step", "challenge", "console"];
@@ -55,8 +60,9 @@ impl<'a> Catalog<'a> {
     fn text_of(self, source: Source<'_>, name: At<&str>) -> Read<&'a str> {
         let found = self.experiments.iter().find(|(known, _)| known == name.value);
         found.map(|(_, text)| text.as_str()).ok_or_else(|| {
-            let near = did_you_mean(name.value, self.experiments.iter().map(|(name, _)| name.as_str()));
-            source.error_at(name.byte, format!("there is no built-in experiment `{}`{near}", name.value))
+            let message = message!("file-no-built-in", name = name.value);
+            let names = self.experiments.iter().map(|(name, _)| name.as_str());
+            source.error_at(name.byte, message.suggesting(name.value, names))
         })
     }
 }
@@ -73,9 +79,9 @@ pub(crate) fn check_lesson(
     file: &str,
     text: &str,
     catalog: Option<Catalog<'_>>,
-) -> Result<Lesson, Vec<FileError>> {
+) -> Result<Lesson, Vec<ReadError>> {
     read_with(name, file, text, catalog, |document| document.lesson()).map_err(|mut errors| {
-        errors.sort_by_key(|error| (error.file != file, error.line, error.column));
+        errors.shared_sort_by_key(|error| (error.file != file, error.line, error.column));
         errors
     })
 }
@@ -99,7 +105,7 @@ fn read_with<T>(
     text: &str,
     catalog: Option<Catalog<'_>>,
     read: impl FnOnce(&Document<'_>) -> Option<T>,
-) -> Result<T, Vec<FileError>> {
+) -> Result<T, Vec<ReadError>> {
     let (text, errors, warnings) = (normalize(text), RefCell::default(), RefCell::default());
     let source = Source { file, text: &text, errors: &errors, warnings: &warnings };
     let value = Document::parse(name, source, catalog).and_then(|document| read(&document));
@@ -108,7 +114,7 @@ fn read_with<T>(
             Err(errors.into_iter().map(|error| with_pasted_hint(error, &text)).collect())
         }
         (Some(value), _) => Ok(value),
-        (None, _) => Err(vec![source.error_at(0, "this is not a valid experiment")]),
+        (None, _) => Err(vec![source.error_at(0, message!("file-invalid"))]),
     }
 }
 
@@ -118,22 +124,11 @@ fn normalize(text: &str) -> Cow<'_, str> {
     if text.contains('\r') { text.replace("\r\n", "\n").into() } else { text.into() }
 }
 
-/// A remark for a line that is not valid TOML, if it has full-width or typographic punctuation outside strings, or a
-/// key that needs quotes.
-fn toml_hint(line: &str, message: &str) -> String {
-    let outside_strings = line.split(['"', '\'']).step_by(2).flat_map(str::chars);
-    match Pasted::find_lookalike(outside_strings.take_while(|c| *c != '#')) {
-        Some(pasted) => format!(" (this line has {pasted})"),
-        None if message.starts_with("invalid unquoted key") => ": put this key in quotes".to_string(),
-        None => String::new(),
-    }
-}
-
 /// Adds what may have caused an error in any line, and is hard to see.
-fn with_pasted_hint(mut error: FileError, text: &str) -> FileError {
+fn with_pasted_hint(mut error: ReadError, text: &str) -> ReadError {
     let line = text.lines().nth(error.line.saturating_sub(1) as usize).unwrap_or_default();
     if let Some(pasted) = Pasted::find_in_any_text(line) {
-        error.message += &format!(" (this line has {pasted})");
+        error.message = message!("file-line-has", message = error.message, pasted);
     }
     error
 }
@@ -153,27 +148,17 @@ type FullSize = Option<At<String>>;
 impl<'a> Document<'a> {
     fn parse(name: &'a str, source: Source<'a>, catalog: Option<Catalog<'a>>) -> Option<Document<'a>> {
         if source.text.trim_start().starts_with('{') {
-            source.report_at(0, "this looks like JSON, but an experiment file is TOML");
+            source.report_at(0, message!("file-is-json"));
             return None;
         }
         let (table, errors) = DeTable::parse_recoverable(source.text);
-        let mut lines = Vec::new();
-        for error in &errors {
-            let mut error = source.error_at(error.span().map_or(0, |span| span.start), error.message());
-            // Further errors in a line usually follow from the first.
-            if !lines.contains(&error.line) {
-                lines.push(error.line);
-                let hint = toml_hint(source.text.lines().nth(error.line as usize - 1).unwrap_or(""), &error.message);
-                error.message += &hint;
-                source.report(error);
-            }
-        }
         if !errors.is_empty() {
+            toml_error::report(source, &errors);
             return None;
         }
         let table = table.into_inner();
         if table.is_empty() {
-            source.report_at(0, "this file is empty: an experiment starts with a [[topic]] and a [[client]]");
+            source.report_at(0, message!("file-empty"));
         }
         let knobs = source.recover(Knobs::read(&mut Section::root(source, &table)))?;
         Some(Document { name, source, catalog, table, knobs })
@@ -184,6 +169,7 @@ impl<'a> Document<'a> {
         self.source.recover(self.knobs.check_effects(self.source, &variants));
         let defaults = self.knobs.defaults();
         let Variant { experiment, .. } = variants.iter().find(|variant| variant.choices == defaults)?;
+        let warnings = self.source.warnings.take();
         Some(Lesson {
             name: self.name.to_string(),
             title: experiment.title.clone(),
@@ -191,7 +177,8 @@ impl<'a> Document<'a> {
             full_size: self.source.recover(self.full_size(&full_sizes))?,
             knobs: self.knobs.all.clone(),
             variants,
-            warnings: self.source.warnings.take(),
+            chinese_warnings: warnings.iter().map(|warning| warning.message.text(Language::Chinese)).collect(),
+            warnings: warnings.into_iter().map(FileError::from).collect(),
         })
     }
 
@@ -209,7 +196,8 @@ impl<'a> Document<'a> {
                     seen.push(error);
                     let mut error = error.clone();
                     if errors.iter().any(|other| !other.contains(&error)) {
-                        error.message += &format!(" (with {})", describe(choices));
+                        error.message =
+                            message!("file-with-choices", message = error.message, choices = describe(choices));
                     }
                     self.source.report(error);
                 }
@@ -222,10 +210,10 @@ impl<'a> Document<'a> {
     fn full_size(&self, of_variants: &[FullSize]) -> Read<Option<String>> {
         let Some(name) = of_variants.iter().flatten().next() else { return Ok(None) };
         if of_variants.iter().any(|other| other.as_ref().is_none_or(|other| other.value != name.value)) {
-            return Err(self.source.error_at(name.byte, "`full_size` cannot depend on a knob: name one experiment"));
+            return Err(self.source.error_at(name.byte, message!("file-full-size-varies")));
         }
         if name.value == self.name {
-            return Err(self.source.error_at(name.byte, "`full_size` must name another experiment"));
+            return Err(self.source.error_at(name.byte, message!("file-full-size-is-itself")));
         }
         if let Some(catalog) = self.catalog {
             catalog.text_of(self.source, name.as_deref())?;
@@ -270,24 +258,17 @@ impl<'a> Document<'a> {
         choices: &Choices,
         present: impl FnOnce(&Experiment, &Names<'_>) -> Presentation,
     ) -> Read<Variant> {
-        let error = |message: String| self.source.error_at(name.byte, message);
+        let error = |message| self.source.error_at(name.byte, message);
         let Some(catalog) = self.catalog else {
-            return Err(error(
-                "the page cannot load a built-in twin for this file: write the differences as switches, or compile the \
-                 file with `npm start -- FILE`"
-                    .to_string(),
-            ));
+            return Err(error(message!("file-twin-in-page")));
         };
         let (file, text) = (Catalog::file_of(name.value), normalize(catalog.text_of(self.source, name)?));
         let twin = Document::parse(name.value, Source { file: &file, text: &text, ..self.source }, None);
-        let twin = twin.ok_or_else(|| error(format!("the twin `{}` has errors", name.value)))?;
+        let twin = twin.ok_or_else(|| error(message!("file-twin-has-errors", name = name.value)))?;
         let mut twin_choices = twin.knobs.defaults();
         for (knob, value) in choices.iter().filter(|(knob, _)| !self.knobs.selects_twins(knob)) {
             if twin.knobs.check(knob, value).is_err() || twin.knobs.selects_twins(knob) {
-                return Err(error(format!(
-                    "{knob}={value} would have no effect on the twin `{}`: declare the same knob in {file}",
-                    name.value
-                )));
+                return Err(error(message!("file-twin-lacks-knob", knob, value, name = name.value, file)));
             }
             twin_choices.insert(knob.clone(), value.clone());
         }

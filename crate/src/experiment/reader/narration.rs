@@ -1,18 +1,19 @@
 //! Splits the text of a step into literal text and `{expression}`s, and checks that its markup is balanced.
 
 use crate::experiment::{Fragment, Knob};
-use crate::script::syntax::{SyntaxError, outside_strings};
+use crate::message::{Message, message};
+use crate::script::syntax::{ParseError, outside_strings};
 use crate::script::{Names, expression};
 
-pub(super) fn parse(text: &str, names: &Names<'_>, knobs: &[Knob]) -> Result<Vec<Fragment>, SyntaxError> {
+pub(super) fn parse(text: &str, names: &Names<'_>, knobs: &[Knob]) -> Result<Vec<Fragment>, ParseError> {
     let text = text.trim_end();
-    let error = |byte: usize, message: &str| {
+    let error = |byte: usize, message: Message| {
         let (line, column) = super::source::line_and_column(text, byte);
-        SyntaxError { line, column, message: message.to_string() }
+        ParseError { line, column, message }
     };
     let mut rest = text.trim_start();
     if rest.is_empty() {
-        return Err(error(0, "this text is empty: describe what happens at this step"));
+        return Err(error(0, message!("file-empty-step-text")));
     }
     let mut fragments = Vec::new();
     let mut literal = String::new();
@@ -24,18 +25,16 @@ pub(super) fn parse(text: &str, names: &Names<'_>, knobs: &[Knob]) -> Result<Vec
         let mut length = first.len_utf8();
         match first {
             '{' | '}' if rest[1..].starts_with(first) => rest = &rest[1..],
-            '}' => return Err(error(byte, "this `}` has no `{`: write `}}` for a literal brace")),
+            '}' => return Err(error(byte, message!("file-unopened-brace"))),
             '{' => {
-                let end = closing_brace(&rest[1..])
-                    .ok_or_else(|| error(byte, "this `{` is not closed: add `}`, or write `{{` for a literal brace"))?;
+                let end = closing_brace(&rest[1..]).ok_or_else(|| error(byte, message!("file-unclosed-brace")))?;
                 let inner = &rest[1..=end];
-                let (expr, _) = expression::observation(inner, names).map_err(|mistake| {
+                let (expr, _) = expression::parse_narration(inner, names).map_err(|mistake| {
                     if let Some(Knob { name, .. }) = knobs.iter().find(|knob| knob.name == inner.trim()) {
-                        let fix = format!("write `text.knob = \"{name}\"`, and a text for each of its values");
-                        return error(byte, &format!("`{name}` is a knob, and not a value of the run: {fix}"));
+                        return error(byte, message!("file-knob-as-placeholder", name));
                     }
                     let before = inner.chars().take((mistake.column as usize).saturating_sub(1));
-                    error(byte + 1 + before.map(char::len_utf8).sum::<usize>(), &mistake.message)
+                    error(byte + 1 + before.map(char::len_utf8).sum::<usize>(), mistake.message)
                 })?;
                 if !literal.is_empty() {
                     fragments.push(Fragment::Text(std::mem::take(&mut literal)));
@@ -53,8 +52,8 @@ pub(super) fn parse(text: &str, names: &Names<'_>, knobs: &[Knob]) -> Result<Vec
         rest = &rest[length..];
     }
     match (code, bold) {
-        (Some(byte), _) => return Err(error(byte, "this code span is not closed: add a backtick")),
-        (_, Some(byte)) => return Err(error(byte, "this bold text is not closed: add `**`")),
+        (Some(byte), _) => return Err(error(byte, message!("file-unclosed-code"))),
+        (_, Some(byte)) => return Err(error(byte, message!("file-unclosed-bold"))),
         _ if literal.is_empty() => {}
         _ => fragments.push(Fragment::Text(literal)),
     }

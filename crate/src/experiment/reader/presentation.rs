@@ -3,13 +3,14 @@
 use std::ops::RangeInclusive;
 
 use super::scenario::both;
-use super::section::{Node, Section, literal};
+use super::section::{Node, Section, literal, must_be, quoted};
 use super::source::{At, Read, Source};
 use super::{console, fault, narration};
 use crate::experiment::{
     Anchor, Bar, CellText, Challenge, Choice, Counter, Experiment, FilesFocus, FrameFocus, Knob, Narration,
     NarrationStep, Prediction, Presentation, Tab,
 };
+use crate::message::{Message, message};
 use crate::script::Names;
 use crate::script::expression::{self, Expr, Type, Value};
 use crate::script::syntax::Cursor;
@@ -79,7 +80,7 @@ impl Reader<'_> {
         let view = section.optional("view", |section, key| section.word(key, &TABS))?;
         if view == Some(Tab::Chart) && !self.has_bars {
             let byte = section.text("view")?.byte;
-            return Err(self.source.error_at(byte, "the chart would be empty: add a [[bar]], or choose another view"));
+            return Err(self.source.error_at(byte, message!("file-empty-chart")));
         }
         Ok(view)
     }
@@ -89,28 +90,29 @@ impl Reader<'_> {
     }
 
     fn expression(&self, text: At<&str>) -> Read<(Expr, Type)> {
-        let parse = if self.has_challenge { expression::challenge } else { expression::observation };
+        let parse = if self.has_challenge { expression::parse_challenge } else { expression::parse_narration };
         parse(text.value, self.names).map_err(|error| self.source.inside(text, &error))
     }
 
     /// The expression under `key`, which must have this type.
-    fn typed(&self, section: &mut Section<'_>, key: &'static str, wanted: Type, of: &str) -> Read<Expr> {
+    fn typed(&self, section: &mut Section<'_>, key: &'static str, wanted: Type, subject: Message) -> Read<Expr> {
         let text = section.text(key)?;
         let (expr, found) = self.expression(text)?;
         if found != wanted {
-            let fix = match (found, wanted) {
-                (Type::List | Type::Texts, Type::Number) => ": use count(…)",
-                (_, Type::Truth) => ": compare it, e.g. with `==`",
-                _ => "",
+            let message = message!("type-mismatch", found, subject, wanted);
+            let message = match (found, wanted) {
+                (Type::List | Type::Texts, Type::Number) => message.with_detail(&message!("file-use-count")),
+                (_, Type::Truth) => message.with_detail(&message!("file-use-comparison")),
+                _ => message,
             };
-            return Err(self.source.error_at(text.byte, format!("this is {found}, but {of} must be {wanted}{fix}")));
+            return Err(self.source.error_at(text.byte, message));
         }
         Ok(expr)
     }
 
     /// The condition under `key`, with a warning if it cannot become true.
     fn condition(&self, section: &mut Section<'_>, key: &'static str) -> Read<Expr> {
-        let condition = self.typed(section, key, Type::Truth, &format!("`{key}`"))?;
+        let condition = self.typed(section, key, Type::Truth, quoted(key))?;
         if let Some(warning) = condition.never_holds(&self.experiment.programs) {
             self.source.warn(self.source.error_at(section.byte_of(key), warning));
         }
@@ -119,9 +121,10 @@ impl Reader<'_> {
 
     fn counters(&self, sections: Vec<Section<'_>>) -> Vec<Counter> {
         if let Some(extra) = sections.get(COUNTERS_MAX) {
-            self.source.report(extra.error(format!(
-                "there are {} counters, but at most {COUNTERS_MAX} are shown: remove one, or limit it with `only`",
-                sections.len()
+            self.source.report(extra.error(message!(
+                "file-too-many-counters",
+                count = sections.len(),
+                max = COUNTERS_MAX
             )));
         }
         sections.into_iter().filter_map(|section| self.source.recover(self.counter(section))).collect()
@@ -131,7 +134,7 @@ impl Reader<'_> {
         let label = section.localized("label")?;
         let alarm = section.truth("alarm", false)?;
         let is = match alarm {
-            true => self.typed(&mut section, "is", Type::Number, "a counter with `alarm`")?,
+            true => self.typed(&mut section, "is", Type::Number, message!("file-an-alarm-counter"))?,
             false => self.expression(section.text("is")?)?.0,
         };
         section.finish();
@@ -140,7 +143,7 @@ impl Reader<'_> {
 
     fn bar(&self, mut section: Section<'_>) -> Read<Bar> {
         let label = section.localized("label")?;
-        let is = self.typed(&mut section, "is", Type::Number, "a bar")?;
+        let is = self.typed(&mut section, "is", Type::Number, message!("file-a-bar"))?;
         let unit = section.optional("unit", Section::text)?.map_or("", |unit| unit.value).to_string();
         section.finish();
         Ok(Bar { label, is, unit })
@@ -163,11 +166,9 @@ impl Reader<'_> {
     fn steps(&self, sections: Vec<Section<'_>>) -> Vec<NarrationStep> {
         let count = sections.len();
         if let Some(section) = sections.get(*STEPS.end()).or(sections.last()).filter(|_| !STEPS.contains(&count)) {
-            let fix = if count < *STEPS.start() { "add a [[step]]" } else { "remove one, or limit it with `only`" };
+            let fix = if count < *STEPS.start() { message!("file-add-step") } else { message!("file-remove-step") };
             let (min, max) = STEPS.into_inner();
-            self.source.report(
-                section.error(format!("a narration has {min} to {max} steps, but this one has {count}: {fix}")),
-            );
+            self.source.report(section.error(message!("file-step-count", min, max, count, fix)));
         }
         let mut steps: Vec<NarrationStep> = Vec::new();
         for (index, section) in sections.into_iter().enumerate() {
@@ -175,10 +176,10 @@ impl Reader<'_> {
             let Some(step) = self.source.recover(self.step(section)) else { continue };
             let asked = steps.iter().any(|step| step.question.is_some());
             let problem = match (&step.when, &step.question) {
-                (Anchor::Start, _) if index > 0 => "only the first step can have `when = \"start\"`: use a condition",
-                (Anchor::End, _) if !is_last => "only the last step can have `when = \"end\"`: use a condition",
-                (_, Some(_)) if is_last => "the last step shows the answer: move `question` to an earlier step",
-                (_, Some(_)) if asked => "an earlier step already has a `question`: keep only one",
+                (Anchor::Start, _) if index > 0 => message!("file-start-not-first"),
+                (Anchor::End, _) if !is_last => message!("file-end-not-last"),
+                (_, Some(_)) if is_last => message!("file-question-in-last-step"),
+                (_, Some(_)) if asked => message!("file-several-questions"),
                 _ => {
                     steps.push(step);
                     continue;
@@ -217,7 +218,7 @@ impl Reader<'_> {
 
     fn files(&self, mut section: Section<'_>) -> Read<FilesFocus> {
         let name = section.text("partition")?;
-        let partition = self.names.partition(&mut Cursor::new(1, name.value));
+        let partition = self.names.parse_partition(&mut Cursor::new(1, name.value));
         let text = |section: &mut Section<'_>, key| Ok(section.text(key)?.value.to_string());
         let number = |section: &mut Section<'_>, key| Ok(section.int::<i64>(key, None)?.value);
         let focus = FilesFocus {
@@ -233,13 +234,13 @@ impl Reader<'_> {
         };
         let count = |keys: &[&str]| keys.iter().filter(|key| section.has(key)).count();
         let problem = if count(&["file", "batch", "offset", "timestamp", "compaction"]) > 1 {
-            "`files` shows one thing: keep one of `file`, `batch`, `offset`, `timestamp` and `compaction`"
+            message!("file-several-file-targets")
         } else if section.has("field") && count(&["file", "batch"]) == 0 {
-            "`field` needs a `file` or a `batch`"
+            message!("file-field-without-file")
         } else if section.has("steps") && count(&["offset", "timestamp"]) == 0 {
-            "`steps` needs an `offset` or a `timestamp` to look up"
+            message!("file-steps-without-lookup")
         } else if focus.broker.is_some_and(|broker| !self.names.nodes.contains(&broker)) {
-            "`broker` must be the id of a node"
+            message!("file-invalid-broker")
         } else {
             section.finish();
             return Ok(focus);
@@ -271,27 +272,26 @@ impl Reader<'_> {
     fn question(&self, mut section: Section<'_>) -> Read<Prediction> {
         let text = section.localized("text")?;
         let (answer, answer_type) = self.expression(section.text("answer")?)?;
-        let At { value: nodes, byte } = section.list("choices", "a list of at least two choices")?;
+        let what = message!("file-a-choice-list");
+        let At { value: nodes, byte } = section.list("choices", &what)?;
         let mut choices: Vec<Choice> = Vec::new();
         for node in nodes {
             let mut choice = self.choice(node)?;
             if answer_type == Type::Texts && choice.value == Value::List(Vec::new()) {
                 choice.value = Value::Texts(Vec::new());
             }
-            let error = |message: String| self.source.error_at(node.span().start, message);
+            let error = |message| self.source.error_at(node.span().start, message);
             let found = type_of(&choice.value);
             if found != answer_type {
-                return Err(error(format!(
-                    "this choice is {found}, but `answer` is {answer_type}: they must be comparable"
-                )));
+                return Err(error(message!("file-choice-type", found, answer_type)));
             }
             if choices.iter().any(|other| other.value == choice.value) {
-                return Err(error(format!("the choice {} is listed twice: remove one", choice.value)));
+                return Err(error(message!("file-duplicate-choice", choice = choice.value.to_string())));
             }
             choices.push(choice);
         }
         if choices.len() < 2 {
-            return Err(self.source.error_at(byte, "`choices` must be a list of at least two choices"));
+            return Err(self.source.error_at(byte, must_be(&quoted("choices"), &what)));
         }
         section.finish();
         Ok(Prediction { text, choices, answer })
@@ -302,8 +302,8 @@ impl Reader<'_> {
         if !node.get_ref().is_table() {
             return Ok(Choice { value: literal(self.source, node)?, label: None });
         }
-        let mut section = Section::element(self.source, "a choice", node)?;
-        let value = literal(self.source, section.needed("value", "what `answer` is compared with")?)?;
+        let mut section = Section::element(self.source, message!("file-a-choice"), node)?;
+        let value = literal(self.source, section.needed("value", &message!("file-choice-value"))?)?;
         let label = section.optional("label", Section::localized)?;
         section.finish();
         Ok(Choice { value, label })

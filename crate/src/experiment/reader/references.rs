@@ -1,12 +1,13 @@
 //! Checks what a program says about other parts of the file: the producer it uses, the ids it names, and the settings
 //! that it needs or restarts with.
 
-use crate::experiment::{ClientKind, Experiment, Member};
+use crate::experiment::{ClientKind, Experiment};
+use crate::message::{Message, message};
 use crate::node::{AdminCommand, ConfigResource};
 use crate::script::program::{ConsumerCall, On, Program, Query, StatementKind};
-use crate::script::syntax::{SyntaxError, did_you_mean};
+use crate::script::syntax::ParseError;
 
-pub(super) fn check(experiment: &Experiment, program: &Program) -> Vec<SyntaxError> {
+pub(super) fn check(experiment: &Experiment, program: &Program) -> Vec<ParseError> {
     let mut errors = Vec::new();
     for (index, step) in program.steps.iter().enumerate() {
         let problem = match &step.what {
@@ -20,7 +21,7 @@ pub(super) fn check(experiment: &Experiment, program: &Program) -> Vec<SyntaxErr
             }
             StatementKind::Restart { config, .. } => experiment
                 .client(&program.client)
-                .and_then(|client| Member::client(experiment, &client.with_overrides(config)).err())
+                .and_then(|client| experiment.simulated_client_config(&client.with_overrides(config)).err())
                 .map(|error| error.why),
             StatementKind::Consumer(ConsumerCall::Acknowledge(_)) => {
                 // A program that handles the exception may be meant to show it.
@@ -35,25 +36,25 @@ pub(super) fn check(experiment: &Experiment, program: &Program) -> Vec<SyntaxErr
     errors
 }
 
-fn check_producer(experiment: &Experiment, name: &str) -> Option<String> {
+fn check_producer(experiment: &Experiment, name: &str) -> Option<Message> {
     let is_producer = experiment.client(name).is_some_and(|client| client.kind == ClientKind::Producer);
     if !is_producer || experiment.program_of(name).is_some() {
-        return Some(format!("`{name}` must be a client with `kind = \"producer\"` and no `program`"));
+        return Some(message!("file-use-needs-producer", name));
     }
     let users = experiment.programs.iter().filter(|program| program.used_producer() == Some(name)).count();
-    (users > 1).then(|| format!("another program also uses `{name}`: give each program its own producer"))
+    (users > 1).then(|| message!("file-producer-used-twice", name))
 }
 
-fn check_explicit(experiment: &Experiment, program: &Program) -> Option<String> {
+fn check_explicit(experiment: &Experiment, program: &Program) -> Option<Message> {
     const KEY: &str = "share.acknowledgement.mode";
     let is_implicit = experiment.client(&program.client)?.config.get(KEY).is_none_or(|mode| mode.trim() == "implicit");
     let mut statements = program.steps.iter().map(|step| &step.what);
     let changes =
         statements.any(|what| matches!(what, StatementKind::Restart { config, .. } if config.contains_key(KEY)));
-    (is_implicit && !changes).then(|| format!("`acknowledge` needs `\"{KEY}\" = \"explicit\"` in the client's config"))
+    (is_implicit && !changes).then(|| message!("file-acknowledge-needs-explicit", key = KEY))
 }
 
-fn check_id(experiment: &Experiment, key: &str, id: &str) -> Option<String> {
+fn check_id(experiment: &Experiment, key: &str, id: &str) -> Option<Message> {
     let ids = experiment.client_values(key);
-    (!ids.contains(&id)).then(|| format!("no client has the {key} `{id}`{}", did_you_mean(id, ids)))
+    (!ids.contains(&id)).then(|| message!("file-unknown-id", key, id).suggesting(id, ids))
 }

@@ -1,23 +1,22 @@
 //! The scenario of a file whose switches are resolved: cluster, topics, clients, faults and facts → [`Experiment`].
 
-use std::collections::BTreeMap;
-
-use super::cluster::Settings;
 use super::fault::conditions_of;
 use super::knobs::{Choices, Knobs};
 use super::limits::{self, CLIENTS_MAX};
 use super::references;
 use super::section::{Section, without_positions};
+use super::settings::Settings;
 use super::source::{At, Read, Source};
 use crate::experiment::{
     ADMIN, Ask, Client, ClientKind, Experiment, Fact, Focus, LeftOut, Links, Opening, Presentation, RunMode, Text,
     Topic, Variant,
 };
+use crate::message::{Language, message};
 use crate::node::Duration;
+use crate::ordered::BTreeMap;
 use crate::script::Names;
 use crate::script::expression::Expr;
 use crate::script::program::{self, Program};
-use crate::script::syntax::did_you_mean;
 use crate::sim::LinkSpec;
 use crate::wire::api;
 
@@ -144,7 +143,7 @@ impl<'a> Reader<'a> {
             let config = BTreeMap::new();
             experiment.clients.push(Client { name: ADMIN.to_string(), kind: ClientKind::Admin, config });
         }
-        self.check_settings(&experiment, &settings);
+        settings.check(self.source, &experiment);
         self.check_programs(&experiment, &texts);
         let presentation = Presentation { labels: clients.labels, ..present(&experiment, &names) };
         Variant { choices: self.choices.clone(), experiment, unjudged, presentation }
@@ -154,15 +153,18 @@ impl<'a> Reader<'a> {
         let mut clients = Clients::default();
         let sections = root.sections("client", "[[client]]");
         if let Some(extra) = sections.get(CLIENTS_MAX) {
-            self.source
-                .report(extra.error(format!("there are {} clients, but the limit is {CLIENTS_MAX}", sections.len())));
+            self.source.report(extra.error(message!(
+                "file-too-many-clients",
+                count = sections.len(),
+                max = CLIENTS_MAX
+            )));
         }
         for mut section in sections.into_iter().take(CLIENTS_MAX) {
             let name = section.checked("name", Section::text);
             let problem = match name.map(|name| name.value) {
-                Some("") => Some("a client's name cannot be empty".to_string()),
-                Some(ADMIN) => Some(format!("the name `{ADMIN}` is reserved for the client that creates the topics")),
-                Some(name) if clients.names.contains(&name) => Some(format!("there is already a client `{name}`")),
+                Some("") => Some(message!("file-empty-client-name")),
+                Some(ADMIN) => Some(message!("file-reserved-client-name", name = ADMIN)),
+                Some(name) if clients.names.contains(&name) => Some(message!("file-duplicate-client", name)),
                 _ => None,
             };
             if let Some(problem) = problem {
@@ -170,14 +172,14 @@ impl<'a> Reader<'a> {
             }
             if let Some((name, label)) = name.zip(section.given("label", Section::localized)) {
                 if label.en.is_empty() || label.zh.is_empty() {
-                    self.source.report_at(section.byte_of("label"), "a client's label cannot be empty");
+                    self.source.report_at(section.byte_of("label"), message!("file-empty-client-label"));
                 }
                 clients.labels.push((name.value.to_string(), label));
             }
             let kind = section.checked("kind", |section, key| section.word(key, &KINDS));
             let config = section.config("config");
             if let Some(setting) = config.get("bootstrap.servers") {
-                let message = "`bootstrap.servers` is set by the run mode: remove it, and use --bootstrap";
+                let message = message!("file-sets-bootstrap-servers");
                 self.source.report_at(setting.byte, message);
             }
             let client = name.map(|name| name.value).zip(kind);
@@ -238,7 +240,7 @@ impl<'a> Reader<'a> {
         for at in section.given("nodes", Section::ints).unwrap_or_default() {
             match names.nodes.iter().find(|node| i64::from(**node) == at.value) {
                 Some(node) => focus.nodes.push(*node),
-                None => self.source.report_at(at.byte, format!("there is no node {}", at.value)),
+                None => self.source.report_at(at.byte, message!("no-such-node", id = at.value)),
             }
         }
         let topics = section.names("topics", topics.iter().map(|topic| topic.name.as_str()));
@@ -265,8 +267,8 @@ impl<'a> Reader<'a> {
     fn ask(&self, mut section: Section<'a>, facts: &[Fact]) -> Read<Ask> {
         let At { value: name, byte } = section.text("fact")?;
         let Some(fact) = facts.iter().find(|fact| fact.name == name) else {
-            let near = did_you_mean(name, facts.iter().map(|fact| fact.name.as_str()));
-            return Err(self.source.error_at(byte, format!("there is no fact `{name}`{near}")));
+            let known = facts.iter().map(|fact| fact.name.as_str());
+            return Err(self.source.error_at(byte, message!("file-unknown-fact", name).suggesting(name, known)));
         };
         let label = section.given("label", Section::localized).unwrap_or_else(|| fact.text.clone());
         section.finish();
@@ -281,7 +283,7 @@ impl<'a> Reader<'a> {
             let mode = section.checked("place", |section, key| section.word(key, &RUN_MODES));
             if let Some((place, reason)) = mode.zip(section.checked("reason", Section::localized)) {
                 if listed.iter().flatten().chain(left_out.iter().map(|left| &left.place)).any(|other| *other == place) {
-                    let message = format!("`{}` is already in `places` or in another [[left_out]]", place.name());
+                    let message = message!("file-duplicate-run-mode", mode = place.name());
                     self.source.report_at(section.byte_of("place"), message);
                 }
                 left_out.push(LeftOut { place, reason });
@@ -290,19 +292,19 @@ impl<'a> Reader<'a> {
         }
         let is_possible = |mode: &RunMode| !disables_rules || matches!(mode, RunMode::Page | RunMode::Run);
         if !listed.iter().flatten().all(is_possible) {
-            let message =
-                "`rules_off` works only in the run modes `page` and `run`: rules cannot be disabled on real nodes";
+            let message = message!("file-rules-off-on-real-nodes");
             self.source.report_at(root.byte_of("places"), message);
         }
         let others: Vec<RunMode> =
             RunMode::ALL.into_iter().filter(|mode| left_out.iter().all(|left| left.place != *mode)).collect();
         let modes = listed.unwrap_or_else(|| others.iter().copied().filter(is_possible).collect());
         for place in others.into_iter().filter(|mode| !modes.contains(mode)) {
-            let (en, zh) = match is_possible(&place) {
-                true => ("it is not listed in `places`", "未在 `places` 中列出"),
-                false => ("only the simulator can disable protocol rules", "只有模拟器能关闭协议规则"),
+            let reason = match is_possible(&place) {
+                true => message!("file-run-mode-unlisted"),
+                false => message!("file-run-mode-keeps-rules"),
             };
-            left_out.push(LeftOut { place, reason: Text { en: en.to_string(), zh: zh.to_string() } });
+            let reason = Text { en: reason.text(Language::English), zh: reason.text(Language::Chinese) };
+            left_out.push(LeftOut { place, reason });
         }
         (modes, left_out)
     }

@@ -1,35 +1,35 @@
 //! A TOML table that is read key by key. A key that nothing reads is an error that names the nearest valid key.
 
-use std::collections::BTreeMap;
-
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use super::source::{At, FileError, Read, Source};
+use super::ReadError;
+use super::source::{At, Read, Source};
 use crate::experiment::{Party, Text};
+use crate::message::{Argument, Message, message};
 use crate::node::Duration;
+use crate::ordered::BTreeMap;
 use crate::script::expression::Value;
-use crate::script::syntax::{self, DURATION, did_you_mean, excerpt};
+use crate::script::syntax;
+use crate::spelling::{excerpt, nearest};
 
 /// The key with which a table in a list exists only for some knob values.
-pub const ONLY_KEY: &str = "only";
-
-const LOCALIZED: &str = "a string, or { en = \"…\", zh = \"…\" }";
+pub(super) const ONLY_KEY: &str = "only";
 
 /// A TOML value with its position in the file.
-pub type Node<'a> = Spanned<DeValue<'a>>;
+pub(super) type Node<'a> = Spanned<DeValue<'a>>;
 
 /// Kafka settings, each with the position of its key.
-pub type Config = BTreeMap<String, At<String>>;
+pub(super) type Config = BTreeMap<String, At<String>>;
 
-pub fn without_positions(config: &Config) -> BTreeMap<String, String> {
+pub(super) fn without_positions(config: &Config) -> BTreeMap<String, String> {
     config.iter().map(|(key, value)| (key.clone(), value.value.clone())).collect()
 }
 
-pub struct Section<'a> {
+pub(super) struct Section<'a> {
     pub source: Source<'a>,
     /// As a reader would look for it, e.g. `[[fault]]`.
-    name: String,
+    name: Message,
     table: &'a DeTable<'a>,
     pub byte: usize,
     known: Vec<&'static str>,
@@ -40,32 +40,24 @@ pub struct Section<'a> {
 }
 
 impl<'a> Section<'a> {
-    pub fn new(source: Source<'a>, name: &str, table: &'a DeTable<'a>, byte: usize) -> Section<'a> {
-        Section {
-            source,
-            name: name.to_string(),
-            table,
-            byte,
-            known: Vec::new(),
-            misspelt: Vec::new(),
-            is_element: false,
-        }
+    pub fn new(source: Source<'a>, name: Message, table: &'a DeTable<'a>, byte: usize) -> Section<'a> {
+        Section { source, name, table, byte, known: Vec::new(), misspelt: Vec::new(), is_element: false }
     }
 
     pub fn root(source: Source<'a>, table: &'a DeTable<'a>) -> Section<'a> {
-        Section::new(source, "an experiment", table, 0)
+        Section::new(source, message!("file-an-experiment"), table, 0)
     }
 
     /// A value that must be a table.
-    pub fn of(source: Source<'a>, name: &str, node: &'a Node<'a>) -> Read<Section<'a>> {
+    pub fn of(source: Source<'a>, name: Message, node: &'a Node<'a>) -> Read<Section<'a>> {
         match node.get_ref() {
             DeValue::Table(table) => Ok(Section::new(source, name, table, node.span().start)),
-            _ => Err(source.error_at(node.span().start, format!("{name} must be a table"))),
+            _ => Err(source.error_at(node.span().start, must_be(&name, &message!("file-a-table")))),
         }
     }
 
     /// A table in a list.
-    pub fn element(source: Source<'a>, name: &str, node: &'a Node<'a>) -> Read<Section<'a>> {
+    pub fn element(source: Source<'a>, name: Message, node: &'a Node<'a>) -> Read<Section<'a>> {
         Ok(Section { is_element: true, ..Section::of(source, name, node)? })
     }
 
@@ -79,9 +71,11 @@ impl<'a> Section<'a> {
         let valid = || self.known.iter().copied().chain(self.is_element.then_some(ONLY_KEY));
         let unknown = self.table.keys().filter(|key| !valid().any(|known| known == key.get_ref()));
         for key in unknown.filter(|key| !self.misspelt.contains(&key.span().start)) {
-            let near = did_you_mean(key.get_ref(), valid());
-            let known = if near.is_empty() { format!(": its keys are {}", self.known.join(", ")) } else { near };
-            let message = format!("{} has no key `{}`{known}", self.name, excerpt(key.get_ref()));
+            let message = message!("file-unknown-key", table = self.name, key = excerpt(key.get_ref()));
+            let message = match nearest(key.get_ref(), valid()) {
+                Some(nearest) => message!("did-you-mean", message, nearest),
+                None => message.with_detail(&message!("file-its-keys", keys = self.known.join(", "))),
+            };
             self.source.report_at(key.span().start, message);
         }
     }
@@ -107,7 +101,7 @@ impl<'a> Section<'a> {
         self.table.get(key).map_or(self.byte, |value| value.span().start)
     }
 
-    pub fn error(&self, message: impl Into<String>) -> FileError {
+    pub fn error(&self, message: Message) -> ReadError {
         self.source.error_at(self.byte, message)
     }
 
@@ -131,32 +125,32 @@ impl<'a> Section<'a> {
         self.value(key).map(|_| read(self, key)).transpose()
     }
 
-    pub fn needed(&mut self, key: &'static str, what: &str) -> Read<&'a Node<'a>> {
+    pub fn needed(&mut self, key: &'static str, what: &Message) -> Read<&'a Node<'a>> {
         if let Some(value) = self.value(key) {
             return Ok(value);
         }
         // A key that is missing was often only misspelt.
         let misspelt = self.table.keys().find(|found| {
             let found: &str = found.get_ref();
-            !self.known.contains(&found) && syntax::nearest(found, [key]).is_some()
+            !self.known.contains(&found) && nearest(found, [key]).is_some()
         });
         Err(match misspelt {
             Some(found) => {
                 self.misspelt.push(found.span().start);
-                let message = format!("{} has no key `{}` (did you mean `{key}`?)", self.name, found.get_ref());
-                self.source.error_at(found.span().start, message)
+                let message = message!("file-unknown-key", table = self.name, key = found.get_ref().to_string());
+                self.source.error_at(found.span().start, message!("did-you-mean", message, nearest = key))
             }
-            None => self.error(format!("{} needs `{key}`: {what}", self.name)),
+            None => self.error(message!("file-missing-key", table = self.name, key, what)),
         })
     }
 
-    fn wrong(&self, key: &str, value: &Node<'a>, what: &str) -> FileError {
-        self.source.error_at(value.span().start, format!("`{key}` must be {what}"))
+    fn wrong(&self, key: &str, value: &Node<'a>, what: &Message) -> ReadError {
+        self.source.error_at(value.span().start, must_be(&quoted(key), what))
     }
 
     pub fn text(&mut self, key: &'static str) -> Read<At<&'a str>> {
-        let value = self.needed(key, "a string")?;
-        let text = value.get_ref().as_str().ok_or_else(|| self.wrong(key, value, "a string"))?;
+        let value = self.needed(key, &message!("file-a-string"))?;
+        let text = value.get_ref().as_str().ok_or_else(|| self.wrong(key, value, &message!("file-a-string")))?;
         Ok(At { value: text, byte: value.span().start })
     }
 
@@ -166,19 +160,19 @@ impl<'a> Section<'a> {
 
     pub fn truth(&mut self, key: &'static str, default: bool) -> Read<bool> {
         let Some(value) = self.value(key) else { return Ok(default) };
-        value.get_ref().as_bool().ok_or_else(|| self.wrong(key, value, "true or false"))
+        value.get_ref().as_bool().ok_or_else(|| self.wrong(key, value, &message!("file-a-boolean")))
     }
 
     /// A node by its id or a client by its name.
     pub fn party(&mut self, key: &'static str) -> Read<At<Party>> {
-        let what = "a node id or a client name";
+        let what = &message!("file-a-party");
         let value = self.needed(key, what)?;
         party_of(value).ok_or_else(|| self.wrong(key, value, what))
     }
 
     /// A list of node ids and client names, and its position.
     pub fn parties(&mut self, key: &'static str) -> Read<(Vec<At<Party>>, usize)> {
-        let what = "a list of node ids and client names";
+        let what = &message!("file-a-party-list");
         let value = self.needed(key, what)?;
         let parties = value.get_ref().as_array().and_then(|array| array.iter().map(party_of).collect());
         parties.map(|parties| (parties, value.span().start)).ok_or_else(|| self.wrong(key, value, what))
@@ -186,7 +180,7 @@ impl<'a> Section<'a> {
 
     /// `[[1, 2], [2, 3]]`.
     pub fn int_lists(&mut self, key: &'static str) -> Read<At<Vec<Vec<i32>>>> {
-        let what = "a list of lists of nodes, e.g. [[1, 2], [2, 3]]";
+        let what = &message!("file-a-list-of-node-lists");
         let value = self.needed(key, what)?;
         let list =
             |item: &Node<'a>| item.get_ref().as_array()?.iter().map(|item| i32::try_from(int_of(item)?).ok()).collect();
@@ -213,14 +207,14 @@ impl<'a> Section<'a> {
         self.optional(key, |section, key| Ok(section.words(key, &valid)?.into_iter().map(str::to_string).collect()))
     }
 
-    pub fn list(&mut self, key: &'static str, what: &str) -> Read<At<&'a [Node<'a>]>> {
+    pub fn list(&mut self, key: &'static str, what: &Message) -> Read<At<&'a [Node<'a>]>> {
         let value = self.needed(key, what)?;
         let DeValue::Array(array) = value.get_ref() else { return Err(self.wrong(key, value, what)) };
         Ok(At { value: array, byte: value.span().start })
     }
 
     pub fn texts(&mut self, key: &'static str) -> Read<Vec<At<&'a str>>> {
-        let what = "a list of strings";
+        let what = &message!("file-a-string-list");
         let array = self.list(key, what)?.value;
         let text = |item: &'a Node<'a>| match item.get_ref() {
             DeValue::String(text) => Ok(At { value: text.as_ref(), byte: item.span().start }),
@@ -236,7 +230,7 @@ impl<'a> Section<'a> {
     }
 
     pub fn ints(&mut self, key: &'static str) -> Read<Vec<At<i64>>> {
-        let what = "a list of whole numbers";
+        let what = &message!("file-an-integer-list");
         let array = self.list(key, what)?.value;
         let wrong = |value| self.wrong(key, value, what);
         let int = |item| int_of(item).map(|int| At { value: int, byte: item.span().start }).ok_or_else(|| wrong(item));
@@ -247,7 +241,7 @@ impl<'a> Section<'a> {
         if let (None, Some(value)) = (self.value(key), default) {
             return Ok(At { value, byte: self.byte });
         }
-        let what = "a whole number";
+        let what = &message!("file-an-integer");
         let value = self.needed(key, what)?;
         let byte = value.span().start;
         let number = int_of(value).and_then(|int| T::try_from(int).ok());
@@ -259,7 +253,7 @@ impl<'a> Section<'a> {
         if let (None, Some(value)) = (self.value(key), default) {
             return Ok(At { value, byte: self.byte });
         }
-        let what = format!("a string with {DURATION}");
+        let what = message!("file-a-string-with", content = message!("duration-example"));
         let value = self.needed(key, &what)?;
         let duration = value.get_ref().as_str().and_then(syntax::duration);
         let byte = value.span().start;
@@ -275,24 +269,27 @@ impl<'a> Section<'a> {
     }
 
     pub fn section(&mut self, key: &'static str, name: &str) -> Read<Section<'a>> {
-        let byte = self.needed(key, "a table")?.span().start;
-        Ok(Section::new(self.source, name, self.table(key)?, byte))
+        let byte = self.needed(key, &message!("file-a-table"))?.span().start;
+        Ok(Section::new(self.source, name.to_message(), self.table(key)?, byte))
     }
 
     pub fn table(&mut self, key: &'static str) -> Read<&'a DeTable<'a>> {
-        let value = self.needed(key, "a table")?;
-        value.get_ref().as_table().ok_or_else(|| self.wrong(key, value, "a table"))
+        let value = self.needed(key, &message!("file-a-table"))?;
+        value.get_ref().as_table().ok_or_else(|| self.wrong(key, value, &message!("file-a-table")))
     }
 
     /// Every `[[key]]`; there may be none.
     pub fn sections(&mut self, key: &'static str, name: &str) -> Vec<Section<'a>> {
         let Some(value) = self.value(key) else { return Vec::new() };
         let DeValue::Array(array) = value.get_ref() else {
-            self.source.report(self.wrong(key, value, &format!("a list of tables: write {name}")));
+            self.source.report(self.wrong(key, value, &message!("file-a-table-list", name)));
             // So that its names are still declared.
-            return Section::element(self.source, name, value).into_iter().collect();
+            return Section::element(self.source, name.to_message(), value).into_iter().collect();
         };
-        array.iter().filter_map(|item| self.source.recover(Section::element(self.source, name, item))).collect()
+        array
+            .iter()
+            .filter_map(|item| self.source.recover(Section::element(self.source, name.to_message(), item)))
+            .collect()
     }
 
     /// A string, or `{ en = …, zh = … }`.
@@ -301,7 +298,7 @@ impl<'a> Section<'a> {
     }
 
     pub fn translations(&mut self, key: &'static str) -> Read<[At<&'a str>; 2]> {
-        translations(self.source, &format!("`{key}`"), self.needed(key, LOCALIZED)?)
+        translations(self.source, quoted(key), self.needed(key, &message!("file-a-localized-string"))?)
     }
 
     /// Kafka settings. `linger.ms = 0`, which TOML reads as nested tables, is the same as `"linger.ms" = 0`.
@@ -333,22 +330,32 @@ impl<'a> Section<'a> {
                 _ => scalar_text(value),
             };
             match text {
-                Some(_) if config.contains_key(&name) => self.source.report_at(byte, format!("`{name}` is set twice")),
+                Some(_) if config.contains_key(&name) => self.source.report_at(byte, message!("file-set-twice", name)),
                 Some(value) => drop(config.insert(name, At { value, byte })),
-                None => self.source.report(self.wrong(&name, value, "a string, a 64-bit number, true or false")),
+                None => self.source.report(self.wrong(&name, value, &message!("file-a-setting-value"))),
             }
         }
     }
 }
 
+/// A key as the subject of a message.
+pub(super) fn quoted(key: &str) -> Message {
+    Message::verbatim(format!("`{key}`"))
+}
+
+pub(super) fn must_be(subject: &Message, what: &Message) -> Message {
+    message!("file-must-be", subject, what)
+}
+
 /// The English and the Chinese text. A plain string, or a table with one language, serves for both.
-pub fn translations<'a>(source: Source<'a>, name: &str, node: &'a Node<'a>) -> Read<[At<&'a str>; 2]> {
+pub(super) fn translations<'a>(source: Source<'a>, name: Message, node: &'a Node<'a>) -> Read<[At<&'a str>; 2]> {
     let byte = node.span().start;
     if let Some(value) = node.get_ref().as_str() {
         return Ok([At { value, byte }; 2]);
     }
-    let section = Section::of(source, name, node);
-    let mut section = section.map_err(|_| source.error_at(byte, format!("{name} must be {LOCALIZED}")))?;
+    let section = Section::of(source, name.clone(), node);
+    let mut section =
+        section.map_err(|_| source.error_at(byte, must_be(&name, &message!("file-a-localized-string"))))?;
     let zh = section.optional("zh", Section::text)?;
     let en = match zh {
         Some(zh) => section.optional("en", Section::text)?.unwrap_or(zh),
@@ -358,7 +365,7 @@ pub fn translations<'a>(source: Source<'a>, name: &str, node: &'a Node<'a>) -> R
     Ok([en, zh.unwrap_or(en)])
 }
 
-pub fn trimmed([en, zh]: [At<&str>; 2]) -> Text {
+pub(super) fn trimmed([en, zh]: [At<&str>; 2]) -> Text {
     Text { en: en.value.trim().to_string(), zh: zh.value.trim().to_string() }
 }
 
@@ -371,7 +378,7 @@ fn party_of(value: &Node<'_>) -> Option<At<Party>> {
 }
 
 /// A string, integer or boolean as text.
-pub fn scalar_text(node: &Node<'_>) -> Option<String> {
+pub(super) fn scalar_text(node: &Node<'_>) -> Option<String> {
     match node.get_ref() {
         DeValue::String(text) => Some(text.to_string()),
         DeValue::Boolean(truth) => Some(truth.to_string()),
@@ -380,9 +387,9 @@ pub fn scalar_text(node: &Node<'_>) -> Option<String> {
 }
 
 /// A value that an expression can be compared with.
-pub fn literal(source: Source<'_>, node: &Node<'_>) -> Read<Value> {
+pub(super) fn literal(source: Source<'_>, node: &Node<'_>) -> Read<Value> {
     let wrong = || {
-        let wanted = "expected a whole number, true, false, a string, or a list of numbers or of strings";
+        let wanted = message!("file-expected-literal");
         source.error_at(node.span().start, wanted)
     };
     match node.get_ref() {
@@ -397,7 +404,7 @@ pub fn literal(source: Source<'_>, node: &Node<'_>) -> Read<Value> {
     }
 }
 
-pub fn int_of(value: &Node<'_>) -> Option<i64> {
+pub(super) fn int_of(value: &Node<'_>) -> Option<i64> {
     let int = value.get_ref().as_integer()?;
     i64::from_str_radix(int.as_str(), int.radix()).ok()
 }
@@ -405,9 +412,15 @@ pub fn int_of(value: &Node<'_>) -> Option<i64> {
 fn one_of<T: Copy>(source: Source<'_>, word: &str, byte: usize, words: &[(&str, T)]) -> Read<T> {
     let found = words.iter().find(|(spelt, _)| *spelt == word);
     found.map(|(_, value)| *value).ok_or_else(|| {
-        let near = did_you_mean(word, words.iter().map(|(spelt, _)| *spelt));
         let all: Vec<&str> = words.iter().map(|(spelt, _)| *spelt).collect();
-        let right = if near.is_empty() { format!(": expected one of {}", all.join(", ")) } else { near };
-        source.error_at(byte, format!("invalid value `{}`{right}", excerpt(word)))
+        source.error_at(byte, invalid_value(word, &all))
     })
+}
+
+fn invalid_value(word: &str, valid: &[&str]) -> Message {
+    let message = message!("file-invalid-value", value = excerpt(word));
+    match nearest(word, valid.iter().copied()) {
+        Some(nearest) => message!("did-you-mean", message, nearest),
+        None => message.with_detail(&message!("file-expected-one-of", values = valid.join(", "))),
+    }
 }

@@ -2,36 +2,18 @@
 
 use std::cell::RefCell;
 
-use serde::{Deserialize, Serialize};
-
-use crate::script::syntax::SyntaxError;
+use super::ReadError;
+use crate::message::Message;
+use crate::script::syntax::ParseError;
 
 /// No more errors are recorded: nobody reads that many.
 const ERRORS_MAX: usize = 50;
 
-/// What is wrong in a file, and where. Lines and columns count from 1.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FileError {
-    pub file: String,
-    pub line: u32,
-    pub column: u32,
-    pub message: String,
-}
-
-impl std::fmt::Display for FileError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let FileError { file, line, column, message } = self;
-        write!(f, "{file}:{line}:{column}: {message}")
-    }
-}
-
-impl std::error::Error for FileError {}
-
-pub type Read<T> = Result<T, FileError>;
+pub(super) type Read<T> = Result<T, ReadError>;
 
 /// A value with its position in the file.
 #[derive(Debug, Clone, Copy)]
-pub struct At<T> {
+pub(super) struct At<T> {
     pub value: T,
     pub byte: usize,
 }
@@ -44,12 +26,12 @@ impl At<String> {
 
 /// The file's name and text, which errors point into.
 #[derive(Debug, Clone, Copy)]
-pub struct Source<'a> {
+pub(super) struct Source<'a> {
     pub file: &'a str,
     pub text: &'a str,
-    pub errors: &'a RefCell<Vec<FileError>>,
+    pub errors: &'a RefCell<Vec<ReadError>>,
     /// Mistakes that do not keep the file from running.
-    pub warnings: &'a RefCell<Vec<FileError>>,
+    pub warnings: &'a RefCell<Vec<ReadError>>,
 }
 
 impl Source<'_> {
@@ -57,23 +39,23 @@ impl Source<'_> {
         self.errors.borrow().len() >= ERRORS_MAX
     }
 
-    pub fn error_at(&self, byte: usize, message: impl Into<String>) -> FileError {
+    pub fn error_at(&self, byte: usize, message: Message) -> ReadError {
         // Finding the line scans the file, which is wasted on an error that will be dropped.
         let (line, column) = line_and_column(self.text, if self.is_full() { 0 } else { byte });
-        FileError { file: self.file.to_string(), line, column, message: message.into() }
+        ReadError { file: self.file.to_string(), line, column, message }
     }
 
-    pub fn report(&self, error: FileError) {
+    pub fn report(&self, error: ReadError) {
         if !self.is_full() && !self.errors.borrow().contains(&error) {
             self.errors.borrow_mut().push(error);
         }
     }
 
-    pub fn report_at(&self, byte: usize, message: impl Into<String>) {
+    pub fn report_at(&self, byte: usize, message: Message) {
         self.report(self.error_at(byte, message));
     }
 
-    pub fn warn(&self, warning: FileError) {
+    pub fn warn(&self, warning: ReadError) {
         let mut warnings = self.warnings.borrow_mut();
         if warnings.len() < ERRORS_MAX && !warnings.contains(&warning) {
             warnings.push(warning);
@@ -86,7 +68,7 @@ impl Source<'_> {
     }
 
     /// An error inside a TOML string, at its position in the file.
-    pub fn inside(&self, string: At<&str>, error: &SyntaxError) -> FileError {
+    pub fn inside(&self, string: At<&str>, error: &ParseError) -> ReadError {
         let lines_before = string.value.split_inclusive('\n').take((error.line as usize).saturating_sub(1));
         let before =
             lines_before.map(|line| line.chars().count()).sum::<usize>() + (error.column as usize).saturating_sub(1);
@@ -123,7 +105,7 @@ fn offset_in_string(written: &str, characters: usize) -> Option<usize> {
 }
 
 /// Both count from 1.
-pub fn line_and_column(text: &str, byte: usize) -> (u32, u32) {
+pub(super) fn line_and_column(text: &str, byte: usize) -> (u32, u32) {
     let before = text.get(..byte).unwrap_or(text);
     let line = before.matches('\n').count() as u32 + 1;
     (line, before.rsplit('\n').next().unwrap_or("").chars().count() as u32 + 1)

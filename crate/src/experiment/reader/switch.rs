@@ -7,6 +7,7 @@ use toml::de::{DeArray, DeTable, DeValue};
 use super::knobs::{Choices, ELSE_KEY, Knobs, SWITCH_KEY, check_value, matches};
 use super::section::{Node, ONLY_KEY};
 use super::source::{Read, Source};
+use crate::message::message;
 
 /// Far more than a file needs, and far less than the stack holds. The TOML parser allows thousands of levels.
 const DEPTH_MAX: u32 = 32;
@@ -35,9 +36,7 @@ struct Resolver<'a> {
 impl<'a> Resolver<'a> {
     fn node(mut self, node: &Node<'a>) -> Read<Node<'a>> {
         if self.depth == DEPTH_MAX {
-            return Err(self
-                .source
-                .error_at(node.span().start, format!("this is nested more than {DEPTH_MAX} levels deep")));
+            return Err(self.source.error_at(node.span().start, message!("file-nested-too-deeply", max = DEPTH_MAX)));
         }
         self.depth += 1;
         let value = match node.get_ref() {
@@ -78,7 +77,7 @@ impl<'a> Resolver<'a> {
     fn switch(self, node: &Node<'a>, table: &DeTable<'a>, name: &Node<'a>) -> Read<Node<'a>> {
         let byte = name.span().start;
         let Some(name) = name.get_ref().as_str() else {
-            return Err(self.source.error_at(byte, "`knob` must be the name of a [[knob]], in quotes"));
+            return Err(self.source.error_at(byte, message!("file-invalid-switch")));
         };
         let knob = self.knobs.named(self.source, name, byte)?;
         let chosen = self.choices.get(name).unwrap_or(&knob.default);
@@ -90,7 +89,7 @@ impl<'a> Resolver<'a> {
         }
         let Some(case) = table.get(chosen.as_str()).or_else(|| table.get(ELSE_KEY)) else {
             let key = if chosen.contains('.') || !chosen.is_ascii() { format!("\"{chosen}\"") } else { chosen.clone() };
-            let message = format!("this switch on `{name}` lacks a case: add `{key} = …` or `{ELSE_KEY} = …`");
+            let message = message!("file-missing-case", name, key);
             return Err(self.source.error_at(node.span().start, message));
         };
         self.node(case)

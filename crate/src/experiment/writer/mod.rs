@@ -205,7 +205,7 @@ impl Writer {
                 }
             }
             FaultKind::Frame(fault) => self.frame_fault(fault),
-            _ => {}
+            FaultKind::Down { .. } | FaultKind::Pause { .. } | FaultKind::LogDir { .. } => {}
         }
         if let FaultKind::Down { restart: Some(restart), .. } = what {
             self.until("start_after", "start_when", &restart.when);

@@ -10,7 +10,7 @@ use super::sources::read_directory;
 
 const EMBEDDED: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 
-/// Set by `crate/build.rs` in debug builds.
+/// Set by the build script in debug builds.
 const SOURCE_DIRECTORY: Option<&str> = option_env!("STEPLOG_EXPERIMENT_SOURCES");
 
 /// The name and text of each experiment, sorted by name.

@@ -5,8 +5,9 @@ use std::path::Path;
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 
-use super::{FileError, FindError, catalog};
-use crate::experiment::reader::{Catalog, editor};
+use super::{FindError, catalog};
+use crate::experiment::reader::{Catalog, ReadError, editor};
+use crate::message::{Argument, Language, Message, message};
 
 /// Far above any real experiment; it stops a data file or a device from being read into memory.
 const SIZE_MAX_MIB: usize = 4;
@@ -40,41 +41,41 @@ impl File {
     }
 
     /// Each error as `file:line:column: message`, above its source line.
-    pub fn render(&self, errors: &[FileError]) -> String {
-        let render = |error: &FileError| {
-            let mut group = Group::with_title(Level::ERROR.no_name().primary_title(error.to_string()));
+    pub fn render(&self, errors: &[ReadError]) -> Message {
+        let render = |error: &ReadError, language| {
+            let mut group = Group::with_title(Level::ERROR.no_name().primary_title(error.to_message().text(language)));
             if error.file == self.path {
                 let annotation = AnnotationKind::Primary.span(editor::span(&self.text, error));
                 group = group.element(Snippet::source(&self.text).annotation(annotation));
             }
             Renderer::plain().render(&[group])
         };
-        let rendered: Vec<String> = errors.iter().map(render).collect();
-        match rendered.len() {
-            1 => rendered.concat(),
-            count => format!("{count} errors in {}\n\n{}", self.path, rendered.join("\n\n")),
-        }
+        let count = (errors.len() > 1).then(|| message!("file-error-count", count = errors.len(), path = self.path));
+        let rendered = errors
+            .iter()
+            .map(|error| Message::translated(render(error, Language::English), render(error, Language::Chinese)));
+        Message::joined(count.into_iter().chain(rendered).collect(), "\n\n")
     }
 }
 
 /// UTF-8, or UTF-16 with a byte order mark, which Windows tools write.
 fn read_text(path: &Path) -> io::Result<String> {
-    let invalid = |message: String| io::Error::new(io::ErrorKind::InvalidData, message);
+    let invalid = |message: Message| io::Error::new(io::ErrorKind::InvalidData, message);
     let mut bytes = Vec::new();
     std::fs::File::open(path)?.take((SIZE_MAX_MIB << 20) as u64 + 1).read_to_end(&mut bytes)?;
     if bytes.len() > SIZE_MAX_MIB << 20 {
-        return Err(invalid(format!("an experiment file can have at most {SIZE_MAX_MIB} MiB")));
+        return Err(invalid(message!("file-too-large", max = SIZE_MAX_MIB)));
     }
     let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
         let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(unit).collect();
-        String::from_utf16(&units).map_err(|_| invalid("it is not valid UTF-16: save it as UTF-8".to_string()))
+        String::from_utf16(&units).map_err(|_| invalid(message!("file-invalid-utf16")))
     };
     match bytes.as_slice() {
         [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
         [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
         _ => str::from_utf8(&bytes).map(str::to_string).map_err(|error| {
             let line = bytes[..error.valid_up_to()].split(|byte| *byte == b'\n').count();
-            invalid(format!("line {line} is not valid UTF-8: save the file as UTF-8"))
+            invalid(message!("file-invalid-utf8", line))
         }),
     }
 }

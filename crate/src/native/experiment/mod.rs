@@ -7,12 +7,13 @@ mod catalog;
 mod file;
 mod sources;
 
+use std::fmt;
 use std::io::Write;
 
 use self::file::File;
 use crate::experiment::reader::{self, Catalog};
 use crate::experiment::{Experiment, Lesson};
-use crate::script::syntax::did_you_mean;
+use crate::message::{Argument, Language, Message, message};
 
 pub use crate::experiment::reader::FileError;
 #[doc(hidden)]
@@ -24,11 +25,12 @@ type ReadFile<T> = fn(&str, &str, &str) -> Result<T, FileError>;
 /// Reads the default variant of an experiment from its text. `file` is what errors call it.
 pub fn read(name: &str, file: &str, text: &str) -> Result<Experiment, FileError> {
     reader::read_default(name, file, text, Some(Catalog { experiments: &catalog::EXPERIMENTS }))
+        .map_err(FileError::from)
 }
 
 /// As [`read`], with every variant.
 pub fn read_lesson(name: &str, file: &str, text: &str) -> Result<Lesson, FileError> {
-    reader::read_lesson(name, file, text, Some(Catalog { experiments: &catalog::EXPERIMENTS }))
+    reader::read_lesson(name, file, text, Some(Catalog { experiments: &catalog::EXPERIMENTS })).map_err(FileError::from)
 }
 
 /// All errors in the text of an experiment; none if it is valid.
@@ -70,22 +72,32 @@ pub enum FindError {
     Wrong(FileError),
 }
 
-impl std::fmt::Display for FindError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+impl Argument for FindError {
+    fn to_message(&self) -> Message {
         match self {
             FindError::Unknown(name) if std::path::Path::new(&format!("{name}.toml")).is_file() => {
-                write!(f, "there is no experiment `{name}` (did you mean `./{name}.toml`?)")
+                let message = message!("file-unknown-experiment", name);
+                message!("did-you-mean", message, nearest = format!("./{name}.toml"))
             }
-            FindError::Unknown(name) => {
-                let near = did_you_mean(name, names());
-                write!(
-                    f,
-                    "there is no experiment `{name}`{near}: see `steplog list`, or give the path of an experiment.toml"
-                )
+            FindError::Unknown(name) => message!("file-unknown-experiment", name)
+                .suggesting(name, names())
+                .with_detail(&message!("file-see-list")),
+            FindError::Unreadable { path, why } if why.kind() == std::io::ErrorKind::NotFound => {
+                message!("file-not-found", path, why = why.to_string())
             }
-            FindError::Unreadable { path, why } => write!(f, "cannot read {path}: {why}"),
-            FindError::Wrong(error) => error.fmt(f),
+            FindError::Unreadable { path, why } => {
+                let own = why.get_ref().and_then(|inner| inner.downcast_ref::<Message>());
+                let why = own.cloned().unwrap_or_else(|| Message::verbatim(why));
+                message!("file-unreadable", path, why)
+            }
+            FindError::Wrong(error) => Message::verbatim(error),
         }
+    }
+}
+
+impl fmt::Display for FindError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.to_message().fmt(f)
     }
 }
 
@@ -103,14 +115,15 @@ pub fn find_lesson(name: &str) -> Result<Lesson, FindError> {
 
 /// As [`find_lesson`], for a command. It prints the file's warnings. The error has all errors of the file, each with its
 /// source line.
-pub(crate) fn load(name: &str) -> Result<Lesson, String> {
-    let file = File::find(name).map_err(|error| error.to_string())?;
+pub(crate) fn load(name: &str, language: Language) -> Result<Lesson, Message> {
+    let file = File::find(name).map_err(|error| error.to_message())?;
     let catalog = Some(Catalog { experiments: &catalog::EXPERIMENTS });
     let lesson =
         reader::check_lesson(&file.name, &file.path, &file.text, catalog).map_err(|errors| file.render(&errors))?;
-    for warning in &lesson.warnings {
+    for warning in lesson.translated_warnings() {
+        let warning = message!("file-warning", warning = file.render(&[warning]));
         // `eprintln!` would panic if the terminal is gone.
-        let _ = writeln!(std::io::stderr(), "steplog: warning: {}", file.render(std::slice::from_ref(warning)));
+        let _ = writeln!(std::io::stderr(), "steplog: {}", warning.text(language));
     }
     Ok(lesson)
 }

@@ -1,4 +1,4 @@
-//! Reads a directory of experiments. `crate/build.rs` includes this file too.
+//! Reads a directory of experiments. The build script includes this file too.
 
 use std::path::Path;
 use std::{fs, io};

@@ -1,6 +1,6 @@
-//! A process of an experiment's simulated cluster: a server with its disk, a client, or a tool.
+//! The configurations of an experiment's nodes and clients, and their errors.
 
-use std::sync::Arc;
+use std::fmt;
 
 use super::{ClientKind, Experiment, Role, ServerNode};
 use crate::broker::{Server, ServerConfig};
@@ -8,14 +8,12 @@ use crate::client::{
     AdminConfig, Client, ConfigError, ConsumerConfig, ConsumerPlugins, ConsumerSettings, ProducerConfig,
     ProducerPlugins, ProducerSettings, ShareConsumerSettings,
 };
-use crate::config::GROUP_KEYS;
-use crate::disk::{Disk, DiskError, FileId, MemoryDisk};
-use crate::log::LOG_SUFFIX;
-use crate::node::{Address, At, ConnId, Effect, Input, Instant, Node};
+use crate::config::{self, GROUP_KEYS};
+use crate::disk::MemoryDisk;
+use crate::message::{Argument, Message, message};
+use crate::node::Address;
 use crate::ordered::BTreeMap;
-use crate::record::without_last_batches;
 use crate::script::program::Program;
-use crate::sim::{DiskLoss, Machine};
 
 /// All simulated brokers use the same port, because each node has its own host.
 const BROKER_PORT: u16 = 9092;
@@ -29,21 +27,6 @@ pub(crate) const INTERNAL_TOPIC_KEYS: [(&str, usize); 5] = [
     ("share.coordinator.state.topic.replication.factor", 3),
     ("share.coordinator.state.topic.min.isr", 2),
 ];
-
-#[derive(Clone)]
-pub enum Member {
-    Server(Box<Server<MemoryDisk>>),
-    Client(Box<ClientProcess>),
-    Tool(Box<crate::lab::tool_process::ToolProcess>),
-}
-
-/// A client, with the configuration to recreate it after a restart.
-#[derive(Clone)]
-pub struct ClientProcess {
-    name: Arc<str>,
-    config: Arc<ClientConfig>,
-    client: Client,
-}
 
 /// A client's settings, and the plugins that its program defines.
 #[derive(Debug, Clone)]
@@ -68,13 +51,55 @@ pub struct BadConfig {
     pub why: String,
 }
 
-impl std::fmt::Display for BadConfig {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+impl fmt::Display for BadConfig {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}", self.of, self.why)
     }
 }
 
 impl std::error::Error for BadConfig {}
+
+impl From<InvalidConfig> for BadConfig {
+    fn from(InvalidConfig { of, why }: InvalidConfig) -> BadConfig {
+        BadConfig { of: of.to_string(), why: why.to_string() }
+    }
+}
+
+/// A [`BadConfig`] that can be shown in any language.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct InvalidConfig {
+    pub of: Message,
+    pub why: Message,
+}
+
+impl InvalidConfig {
+    /// `of` is a name, which is not translated.
+    pub fn new(of: &str, why: Message) -> InvalidConfig {
+        InvalidConfig { of: of.to_message(), why }
+    }
+
+    pub(super) fn of_node(node: &ServerNode, error: &config::ConfigError) -> InvalidConfig {
+        InvalidConfig { of: message!("file-node", id = node.id), why: error.to_message() }
+    }
+
+    pub(super) fn of_client(client: &super::Client, error: &ConfigError) -> InvalidConfig {
+        InvalidConfig::new(&client.name, misplaced_group_key(client).map_or_else(|| error.to_message(), |(_, why)| why))
+    }
+}
+
+impl Argument for InvalidConfig {
+    fn to_message(&self) -> Message {
+        self.of.with_detail(&self.why)
+    }
+}
+
+impl fmt::Display for InvalidConfig {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.to_message().fmt(f)
+    }
+}
+
+impl std::error::Error for InvalidConfig {}
 
 impl ServerNode {
     /// The node's name, which is also its host name in the simulated network.
@@ -136,59 +161,39 @@ impl Experiment {
     }
 
     /// Validates the configuration of every node and client.
-    pub fn check_configs(&self) -> Result<(), BadConfig> {
-        self.cluster.nodes.iter().try_for_each(|node| Member::server(self, node).map(|_| ()))?;
-        self.clients.iter().try_for_each(|client| Member::client(self, client).map(|_| ()))
+    pub(crate) fn validate_configs(&self) -> Result<(), InvalidConfig> {
+        self.cluster.nodes.iter().try_for_each(|node| self.simulated_server(node).map(drop))?;
+        self.clients.iter().try_for_each(|client| self.simulated_client_config(client).map(drop))
+    }
+
+    pub(super) fn simulated_server_config(&self, node: &ServerNode) -> Result<ServerConfig, config::ConfigError> {
+        let mut config = ServerConfig::from_properties(&node.properties(self, simulated_address))?;
+        config.features = self.cluster.features.clone();
+        config.rules = self.cluster.rules_off.iter().fold(config.rules, |rules, rule| rules.without(*rule));
+        Ok(config)
+    }
+
+    /// The node with an empty disk.
+    pub(crate) fn simulated_server(&self, node: &ServerNode) -> Result<Server<MemoryDisk>, InvalidConfig> {
+        let config = self.simulated_server_config(node).map_err(|error| InvalidConfig::of_node(node, &error))?;
+        Ok(Server::new(config, MemoryDisk::new(), 0))
+    }
+
+    pub(crate) fn simulated_client_config(&self, client: &super::Client) -> Result<ClientConfig, InvalidConfig> {
+        ClientConfig::read(self, client, &self.simulated_bootstrap())
+            .map_err(|error| InvalidConfig::of_client(client, &error))
     }
 }
 
-impl Member {
-    pub fn server(experiment: &Experiment, node: &ServerNode) -> Result<Member, BadConfig> {
-        let properties = node.properties(experiment, simulated_address);
-        let mut config = ServerConfig::from_properties(&properties)
-            .map_err(|error| BadConfig { of: format!("node {}", node.id), why: error.to_string() })?;
-        config.features = experiment.cluster.features.clone();
-        config.rules = experiment.cluster.rules_off.iter().fold(config.rules, |rules, rule| rules.without(*rule));
-        Ok(Member::Server(Box::new(Server::new(config, MemoryDisk::new(), 0))))
-    }
-
-    pub fn client(experiment: &Experiment, client: &super::Client) -> Result<Member, BadConfig> {
-        let config = ClientConfig::read(experiment, client, &experiment.simulated_bootstrap());
-        let config = config.map_err(|error| BadConfig {
-            of: client.name.clone(),
-            why: misplaced_group_key(client).unwrap_or_else(|| error.to_string()),
-        })?;
-        let made = config.make(&client.name, 0);
-        let process = ClientProcess { name: client.name.as_str().into(), config: Arc::new(config), client: made };
-        Ok(Member::Client(Box::new(process)))
-    }
-
-    pub fn as_server(&self) -> Option<&Server<MemoryDisk>> {
-        if let Member::Server(server) = self { Some(server) } else { None }
-    }
-
-    /// What a terminal shows in front of a line of input for this process.
-    pub(crate) fn prompt(&self) -> &'static str {
-        self.as_tool().map_or("", |tool| tool.prompt())
-    }
-}
-
-/// Says where to set a key that a share consumer was given, if that is a setting of its group.
-fn misplaced_group_key(client: &super::Client) -> Option<String> {
+/// A key of a share consumer that is a setting of its group, and a message that says where to set it.
+pub(super) fn misplaced_group_key(client: &super::Client) -> Option<(&str, Message)> {
     let mut given = client.config.iter().filter(|_| client.kind == ClientKind::ShareConsumer);
     given.find_map(|(key, value)| {
         let of_group = GROUP_KEYS.find(&format!("share.{}", key.trim_start_matches("share.")))?.name;
         let group = client.config.get("group.id").map_or("GROUP", String::as_str);
-        let fix = format!("run `alter_config(group {group}, {of_group}={value})` in an admin client");
-        Some(format!("`{key}` cannot be set on a share consumer: {fix}"))
+        let statement = format!("alter_config(group {group}, {of_group}={value})");
+        Some((key.as_str(), message!("file-group-key-on-share-consumer", key, statement)))
     })
-}
-
-impl ClientProcess {
-    /// Checks that the client accepts these settings, without applying them.
-    pub(crate) fn accepts(&self, keys: &BTreeMap<String, String>) -> Result<(), ConfigError> {
-        self.client.clone().configure(keys)
-    }
 }
 
 impl ClientConfig {
@@ -238,76 +243,6 @@ impl ClientConfig {
             ClientConfig::ShareConsumer(settings) => Client::share_consumer(name, settings.clone(), seed),
             ClientConfig::Admin(config) => Client::admin(name, config.clone(), seed),
             ClientConfig::Raw(config) => Client::raw(name, config.clone()),
-        }
-    }
-}
-
-impl Node for Member {
-    fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
-        match self {
-            Member::Server(server) => server.handle(at, input, out),
-            Member::Client(process) => process.client.handle(at, input, out),
-            Member::Tool(tool) => tool.handle(at, input, out),
-        }
-    }
-
-    fn next_timeout(&self) -> Option<Instant> {
-        match self {
-            Member::Server(server) => server.next_timeout(),
-            Member::Client(process) => process.client.next_timeout(),
-            Member::Tool(tool) => tool.next_timeout(),
-        }
-    }
-}
-
-impl Machine for Member {
-    fn boot(&mut self, seed: u64) {
-        match self {
-            Member::Server(server) => {
-                // A crash closes the open files, but keeps the written data.
-                let mut disk = server.disk().clone();
-                disk.process_kill();
-                **server = Server::new(server.config().clone(), disk, seed);
-            }
-            Member::Client(process) => process.client = process.config.make(&process.name, seed),
-            Member::Tool(tool) => tool.boot(seed),
-        }
-    }
-
-    fn flush(&mut self, file: FileId) -> Result<(), DiskError> {
-        // Only a server has a disk.
-        let Member::Server(server) = self else { return Ok(()) };
-        server.disk_mut().flush(file)
-    }
-
-    fn inject_error(&mut self, conn: ConnId, correlation_id: i32, error_code: i16) {
-        if let Member::Server(server) = self
-            && let Some(connections) = server.broker_connections()
-        {
-            connections.inject_error(conn, correlation_id, crate::wire::ErrorCode(error_code));
-        }
-    }
-
-    fn lose(&mut self, loss: DiskLoss) {
-        let Member::Server(server) = self else { return };
-        match loss {
-            DiskLoss::Everything => *server.disk_mut() = MemoryDisk::new(),
-            DiskLoss::Unflushed { batches: None } => server.disk_mut().power_cut(),
-            DiskLoss::Unflushed { batches: Some(batches) } => {
-                server.disk_mut().lose_tails(LOG_SUFFIX, |unflushed| without_last_batches(unflushed, batches));
-            }
-            DiskLoss::Tail { bytes } => {
-                server
-                    .disk_mut()
-                    .lose_tails(LOG_SUFFIX, |unflushed| (unflushed.len() as u64).saturating_sub(bytes.into()));
-            }
-            DiskLoss::LogDir(number) => {
-                let config = server.config();
-                let log_dir = config.log_dirs.get(number as usize);
-                // The directory of the metadata log is the root of the disk, whose path is empty.
-                let log_dir = log_dir.filter(|log_dir| **log_dir != config.metadata_log_dir).cloned();
-                server.disk_mut().fail(&log_dir.unwrap_or_default());
-            }
         }
     }
 }

@@ -1,0 +1,55 @@
+## The errors of the toml crate
+
+toml-quote-key = put this key in quotes
+toml-invalid-key = invalid unquoted key, expected letters, numbers, `-`, `_`
+toml-unquoted-string = string values must be quoted, expected literal string
+toml-duplicate-key = duplicate key
+toml-key-with-no-value = key with no value
+toml-missing-value = missing value
+toml-missing-value-for-key = missing value for key
+toml-missing-opening-quote = missing opening quote
+toml-missing-escaped-value = missing escaped value
+toml-missing-comma-in-array = missing comma between array elements
+toml-missing-comma-in-table = missing comma between key-value pairs
+toml-missing-assignment-in-table = missing assignment between key-value pairs
+toml-extra-assignment-in-table = extra assignment between key-value pairs
+toml-missing-key = missing key for inline table element
+toml-missing-array-opening = missing array opening
+toml-missing-inline-table-opening = missing inline table opening
+toml-missing-table-open = missing table open
+toml-extra-equals = extra `=`
+toml-extra-comma-in-array = extra comma in array
+toml-extra-comma-in-inline-table = extra comma in inline table
+toml-invalid-inline-table-element = invalid inline table element
+toml-invalid-key-value-pair = invalid key-value pair
+toml-invalid-value = invalid value
+toml-invalid-boolean = invalid boolean
+toml-invalid-float = invalid float
+toml-basic-string-literal-string = basic string, literal string
+toml-invalid-basic-string = invalid basic string
+toml-invalid-literal-string = invalid literal string
+toml-invalid-multi-line-basic-string = invalid multi-line basic string
+toml-invalid-multi-line-literal-string = invalid multi-line literal string
+toml-invalid-comment-character = invalid comment character
+toml-key-is-multi-line-basic = keys cannot be multi-line basic strings
+toml-key-is-multi-line-literal = keys cannot be multi-line literal strings
+toml-unquoted-keys-cannot-be-empty = unquoted keys cannot be empty
+toml-unclosed-array = unclosed array
+toml-unclosed-array-table = unclosed array table
+toml-unclosed-inline-table = unclosed inline table
+toml-unclosed-table = unclosed table
+toml-unexpected-equals-in-array = unexpected `=` in array
+toml-unexpected-content = unexpected content
+toml-unexpected-key-or-value = unexpected key or value
+toml-unexpected-leading-zero = unexpected leading zero
+toml-too-few-unicode-value-digits = too few unicode value digits
+toml-newline = newline
+toml-newline-or-comment = newline, `#`
+toml-nothing = nothing
+toml-value = value
+toml-key = key
+toml-digits = digits
+toml-printable-characters = printable characters
+toml-unicode-hexadecimal-value = unicode hexadecimal value
+toml-expected = { $problem }, expected { $expected }
+toml-cannot-extend = cannot extend value of type { $kind } with a dotted key

@@ -1,0 +1,55 @@
+## The errors of the toml crate
+
+toml-quote-key = 请给这个键加上引号
+toml-invalid-key = 不带引号的键只能包含英文字母、数字、`-` 和 `_`
+toml-unquoted-string = 字符串必须加引号
+toml-duplicate-key = 键重复了
+toml-key-with-no-value = 键没有对应的值
+toml-missing-value = 缺少值
+toml-missing-value-for-key = 键缺少值
+toml-missing-opening-quote = 缺少开头的引号
+toml-missing-escaped-value = 反斜杠后面不是有效的转义字符
+toml-missing-comma-in-array = 数组元素之间缺少逗号
+toml-missing-comma-in-table = 键值对之间缺少逗号
+toml-missing-assignment-in-table = 键和值之间缺少等号
+toml-extra-assignment-in-table = 键值对之间多了等号
+toml-missing-key = 内联表的元素缺少键
+toml-missing-array-opening = 数组缺少开头
+toml-missing-inline-table-opening = 内联表缺少开头
+toml-missing-table-open = 表头缺少开头
+toml-extra-equals = 多了一个 `=`
+toml-extra-comma-in-array = 数组中多了逗号
+toml-extra-comma-in-inline-table = 内联表中多了逗号
+toml-invalid-inline-table-element = 内联表的元素无效
+toml-invalid-key-value-pair = 键值对无效
+toml-invalid-value = 值无效
+toml-invalid-boolean = 布尔值无效
+toml-invalid-float = 浮点数无效
+toml-basic-string-literal-string = 单行字符串
+toml-invalid-basic-string = 字符串无效
+toml-invalid-literal-string = 字符串无效
+toml-invalid-multi-line-basic-string = 多行字符串无效
+toml-invalid-multi-line-literal-string = 多行字符串无效
+toml-invalid-comment-character = 注释中有无效字符
+toml-key-is-multi-line-basic = 键不能是多行字符串
+toml-key-is-multi-line-literal = 键不能是多行字符串
+toml-unquoted-keys-cannot-be-empty = 不带引号的键不能为空
+toml-unclosed-array = 数组没有闭合
+toml-unclosed-array-table = 表头没有闭合
+toml-unclosed-inline-table = 内联表没有闭合
+toml-unclosed-table = 表头没有闭合
+toml-unexpected-equals-in-array = 数组中不应有 `=`
+toml-unexpected-content = 有多余的内容
+toml-unexpected-key-or-value = 有多余的键或值
+toml-unexpected-leading-zero = 数字不能以 0 开头
+toml-too-few-unicode-value-digits = Unicode 转义的位数不够
+toml-newline = 换行
+toml-newline-or-comment = 换行或 `#`
+toml-nothing = 空白
+toml-value = 值
+toml-key = 键
+toml-digits = 数字
+toml-printable-characters = 可打印字符
+toml-unicode-hexadecimal-value = 十六进制的 Unicode 码点
+toml-expected = { $problem }，这里应该是 { $expected }
+toml-cannot-extend = 不能用带点的键扩展 { $kind } 类型的值

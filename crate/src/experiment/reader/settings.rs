@@ -1,0 +1,127 @@
+//! Checks all Kafka settings in a file, and reports each error at its key.
+
+use super::section::{Config, without_positions};
+use super::source::{At, Source};
+use crate::config::{BrokerConfigs, ServerConfig, TOPIC_KEYS, check_topic_configs};
+use crate::experiment::config::misplaced_group_key;
+use crate::experiment::{Client, ClientConfig, Experiment, InvalidConfig, Role, ServerNode};
+use crate::message::{Argument, Message, message};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::{client, config};
+
+/// The settings of each node, topic and client, and where its table is. Parallel to their lists in the experiment.
+#[derive(Default)]
+pub(super) struct Settings {
+    pub nodes: Vec<At<Config>>,
+    pub topics: Vec<At<Config>>,
+    pub clients: Vec<At<Config>>,
+}
+
+struct SettingError {
+    message: Message,
+    /// The error is reported at the first of these that the file sets.
+    keys: Vec<String>,
+}
+
+impl Settings {
+    /// Validates every setting with the parser of the process that uses it.
+    pub fn check(&self, source: Source<'_>, experiment: &Experiment) {
+        let mut checker = Checker { source, reported: BTreeSet::new() };
+        let mut controller = None;
+        let has_controller = experiment.cluster.nodes.iter().any(|node| node.roles.contains(&Role::Controller));
+        for (node, config) in experiment.cluster.nodes.iter().zip(&self.nodes).filter(|_| has_controller) {
+            let server = checker.check(config, |config| check_node(experiment, &ServerNode { config, ..node.clone() }));
+            controller = controller.or(server.filter(|_| node.roles.contains(&Role::Controller)));
+        }
+        if let Some(server) = &controller {
+            let broker = BrokerConfigs { node: None, cluster: None, server };
+            for config in &self.topics {
+                checker.check(config, |config| check_topic(&config, broker));
+            }
+        }
+        for (client, config) in experiment.clients.iter().zip(&self.clients) {
+            checker.check(config, |config| check_client(experiment, &Client { config, ..client.clone() }));
+        }
+    }
+}
+
+struct Checker<'a> {
+    source: Source<'a>,
+    /// The positions of the errors so far. Nodes share the keys of `[cluster]`; an error in one is reported once.
+    reported: BTreeSet<usize>,
+}
+
+impl Checker<'_> {
+    /// Reports each error of `check` at its key, and checks again without that key.
+    fn check<T>(
+        &mut self,
+        config: &At<Config>,
+        check: impl Fn(BTreeMap<String, String>) -> Result<T, SettingError>,
+    ) -> Option<T> {
+        let mut remaining = config.value.clone();
+        while !self.source.is_full() {
+            let error = match check(without_positions(&remaining)) {
+                Ok(value) => return Some(value),
+                Err(error) => error,
+            };
+            let setting = error.keys.iter().find_map(|key| remaining.remove(key));
+            let byte = setting.as_ref().map_or(config.byte, |setting| setting.byte);
+            if self.reported.insert(byte) {
+                self.source.report_at(byte, error.message);
+            }
+            setting?;
+        }
+        None
+    }
+}
+
+fn check_node(experiment: &Experiment, node: &ServerNode) -> Result<ServerConfig, SettingError> {
+    experiment.simulated_server_config(node).map_err(|error| SettingError {
+        message: InvalidConfig::of_node(node, &error).to_message(),
+        keys: server_keys(error),
+    })
+}
+
+fn check_topic(config: &BTreeMap<String, String>, broker: BrokerConfigs<'_>) -> Result<(), SettingError> {
+    if let Some(key) = config.keys().find(|key| TOPIC_KEYS.find(key).is_none()) {
+        let message =
+            message!("file-unknown-topic-setting", key).suggesting(key, TOPIC_KEYS.keys().map(|key| key.name));
+        return Err(SettingError { message, keys: vec![key.clone()] });
+    }
+    check_topic_configs(config, broker)
+        .map_err(|error| SettingError { message: error.to_message(), keys: server_keys(error) })
+}
+
+fn check_client(experiment: &Experiment, client: &Client) -> Result<(), SettingError> {
+    let Err(error) = ClientConfig::read(experiment, client, &experiment.simulated_bootstrap()) else { return Ok(()) };
+    Err(SettingError {
+        message: InvalidConfig::of_client(client, &error).to_message(),
+        keys: misplaced_group_key(client).map_or_else(|| client_keys(error), |(key, _)| vec![key.to_string()]),
+    })
+}
+
+fn server_keys(error: config::ConfigError) -> Vec<String> {
+    match error {
+        config::ConfigError::Missing { key } => vec![key.to_string()],
+        config::ConfigError::Invalid { key, .. } | config::ConfigError::Unknown { key, .. } => vec![key],
+        config::ConfigError::Conflict(text) => possible_keys(&text),
+        // Only dynamic quorums cause it, and the released variant has no field for a key.
+        config::ConfigError::NotYet(_) => vec!["controller.quorum.bootstrap.servers".to_string()],
+    }
+}
+
+fn client_keys(error: client::ConfigError) -> Vec<String> {
+    match error {
+        client::ConfigError::UnknownKey { key, .. } => vec![key],
+        client::ConfigError::NotServed { key, .. } => vec![key.to_string()],
+        client::ConfigError::Thrown(thrown) => {
+            thrown.chain().flat_map(|cause| possible_keys(&cause.to_string())).collect()
+        }
+    }
+}
+
+/// The words of an untranslated text. Kafka's exceptions name their keys nowhere else.
+fn possible_keys(text: &str) -> Vec<String> {
+    let words = text.split(|c: char| c.is_whitespace() || "`'\",:;()=".contains(c));
+    words.map(|word| word.trim_end_matches('.').to_string()).collect()
+}
