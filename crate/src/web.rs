@@ -7,6 +7,7 @@ mod catalog;
 mod cluster;
 pub mod codecs;
 mod commands;
+mod error;
 mod files;
 mod panic;
 mod reader;
@@ -20,6 +21,7 @@ use web_sys::Performance;
 
 use crate::disk::wasm_memory;
 use crate::experiment::Lesson;
+use crate::message::Message;
 use crate::ordered::BTreeMap;
 use crate::view::session::{
     self, BranchInfo, ChallengeView, Checks, CodeView, LessonInfo, MarkView, Position, Progress, SequenceView, Series,
@@ -27,7 +29,7 @@ use crate::view::session::{
 };
 use crate::view::{Field, Inspected, Scene, SceneOptions, Shot, StepKind, UserAction};
 
-type Result<T = ()> = std::result::Result<T, JsError>;
+type Result<T = ()> = std::result::Result<T, error::Thrown>;
 
 #[wasm_bindgen]
 extern "C" {
@@ -48,6 +50,10 @@ pub struct Bytes {
     /// In the order of the bytes. A parent comes before its children.
     fields: Vec<Field>,
 }
+
+/// A [`Message`] as a return value.
+#[derive(Serialize, Tsify)]
+pub struct ReturnedMessage(Message);
 
 /// Maps become plain objects, and `None` becomes `undefined`.
 fn to_js<T: Tsify + Serialize>(value: T) -> Result<Ts<T>> {
@@ -74,7 +80,8 @@ impl Session {
     /// `seed` replaces the experiment's own. Throws if the bytes are not a compiled lesson, or a knob is unknown.
     #[wasm_bindgen(constructor)]
     pub fn new(compiled: &[u8], seed: Option<u64>, knobs: Ts<Knobs>) -> Result<Session> {
-        Ok(Session(session::Session::new(Lesson::from_bytes(compiled)?, seed, &knobs.to_rust()?.0)?))
+        let session = session::Session::create(Lesson::from_bytes(compiled)?, seed, &knobs.to_rust()?.0);
+        Ok(Session(session.map_err(|error| error.message)?))
     }
 
     /// Simulates for about `budget_ms`. If an action keeps the cluster from starting, this throws and returns to the
@@ -83,7 +90,7 @@ impl Session {
         wasm_memory::grow_ahead();
         let now = || PERFORMANCE.with(Performance::now);
         let deadline = now() + budget_ms;
-        to_js(self.0.work(&mut || deadline.is_nan() || now() >= deadline)?)
+        to_js(self.0.simulate(&mut || deadline.is_nan() || now() >= deadline).map_err(|error| error.message)?)
     }
 
     /// Makes the session live: its runs never end, and `work` computes up to `us` and no further. An action, an undo, a
@@ -112,7 +119,7 @@ impl Session {
 
     /// Starts a branch. If the action is refused, this throws Kafka's message and changes nothing.
     pub fn apply(&mut self, action: Ts<UserAction>) -> Result {
-        Ok(self.0.apply(action.to_rust()?)?)
+        Ok(self.0.take_action(action.to_rust()?).map_err(|error| error.message)?)
     }
 
     pub fn branches(&self) -> Result<Vec<Ts<BranchInfo>>> {

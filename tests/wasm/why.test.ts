@@ -8,8 +8,7 @@ import { test } from "node:test";
 import * as codecs from "../../www/pkg/codecs.js";
 import { Session, initSync, setCodecs, type RecordView, type Scene, type Why } from "../../www/pkg/steplog.js";
 import { root } from "../../www/scripts/root.mjs";
-import { markFacts, markSentence } from "../../www/src/captions.js";
-import { faultMessages } from "../../www/src/messages/faults.js";
+import { markSentence, markText } from "../../www/src/captions.js";
 import { sequenceMessages } from "../../www/src/messages/sequence.js";
 import type { Catalog } from "../../www/src/site/catalog.js";
 import { whyQuery } from "../../www/src/views/why/why-query.js";
@@ -77,12 +76,12 @@ const INCOMPLETE = /^$|undefined|NaN/;
 
 function assertMarksHaveTexts(session: Session, name: string): void {
   const timeline = session.timeline();
-  const ofEachKind = new Map(session.sequence(0, false).marks.map((mark) => [mark.kind, mark]));
+  const ofEachKind = new Map(session.sequence(0, false).marks.map((mark) => [`${mark.kind} ${mark.what.type}`, mark]));
   for (const [kind, mark] of ofEachKind)
     for (const language of ["en", "zh"] as const) {
       const run = { first: mark, last: mark, count: 1 };
-      const label = mark.verb ? faultMessages[mark.verb][language].label : sequenceMessages[language].mark[kind];
-      for (const text of [markSentence(run, timeline, language), label?.(markFacts(run, timeline, language)) ?? ""])
+      const label = markText(run, sequenceMessages[language].mark, "label", timeline, language);
+      for (const text of [markSentence(run, timeline, language), label])
         assert.doesNotMatch(text, INCOMPLETE, `${name}, ${kind}: ${text}`);
     }
 }

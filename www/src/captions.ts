@@ -1,10 +1,11 @@
 // Turns the marks of one event into a caption. It loads with the engine: the first load must not import it.
 
 import { clientLabels, fixSpacing } from "./client-labels.js";
-import type { MarkView, Quantities, TimelineInfo } from "./engine/index.js";
+import type { MarkEvent, MarkView, TimelineInfo } from "./engine/index.js";
 import { captionMessages } from "./messages/captions.js";
 import { faultMessages } from "./messages/faults.js";
 import type { Language } from "./messages/language.js";
+import { textOf, type TextsByType } from "./messages/marks.js";
 
 /** Consecutive marks of one lane that are described together, such as the acknowledgements of one batch. */
 export interface MarkRun {
@@ -13,12 +14,11 @@ export interface MarkRun {
   count: number;
 }
 
-/** What a message about a run is built from. The quantities are the first mark's. */
-export interface MarkFacts extends Omit<Quantities, "lastOffset"> {
+/** What a message about a run is built from, besides the fields of its first mark's event. */
+export interface MarkFacts {
   /** The end of the run's range of offsets. */
-  lastOffset: number | undefined;
+  runLastOffset: number | undefined;
   count: number;
-  detail: string;
   /** The quoted values of the first and the last record. Empty if the record has no value. */
   record: string;
   lastRecord: string;
@@ -32,6 +32,8 @@ export interface MarkFacts extends Omit<Quantities, "lastOffset"> {
   /** The other end of a link, if it has a lane. */
   peer: string;
 }
+
+export type MarkTexts = TextsByType<MarkEvent, MarkFacts>;
 
 const MAX_SENTENCES = 2;
 const MAX_VALUE_CHARS = 16;
@@ -60,25 +62,6 @@ const FAILURES: ReadonlySet<MarkView["kind"]> = new Set([
   "archived",
 ]);
 
-/** Their detail is a client's name, and for an assignment or a lock its partitions or records. */
-const ABOUT_MEMBERS: ReadonlySet<MarkView["kind"]> = new Set([
-  "member-joined",
-  "member-assigned",
-  "member-left",
-  "member-replaced",
-  "group-full",
-  "session-timed-out",
-  "rebalance-timed-out",
-  "acquired",
-  "accepted",
-  "released",
-  "rejected",
-  "lock-renewed",
-  "lock-expired",
-  "share-session-closed",
-]);
-const MEMBER = /^.*?(?= ← \[|$)/;
-
 export function isFailure(mark: MarkView): boolean {
   return FAILURES.has(mark.kind);
 }
@@ -105,20 +88,25 @@ export function extendRun(run: MarkRun, mark: MarkView): boolean {
   return true;
 }
 
-const lastOffsetOf = ({ quantities }: MarkView): number | undefined => quantities.lastOffset ?? quantities.offset;
+function lastOffsetOf({ what }: MarkView): number | undefined {
+  if (what.type === "appended") return what.lastOffset;
+  return what.type === "ok" ? what.offset : undefined;
+}
 
-function continues(last: MarkView, mark: MarkView): boolean {
-  if (last.kind !== mark.kind || last.lane !== mark.lane) return false;
-  if (last.partition !== mark.partition || last.detail !== mark.detail) return false;
-  switch (mark.kind) {
+function continues(last: MarkView, { what, lane, partition }: MarkView): boolean {
+  if (last.what.type !== what.type || last.lane !== lane || last.partition !== partition) return false;
+  switch (what.type) {
     case "appended":
     case "ok": {
       // With acks=0, neither has an offset.
       const previous = lastOffsetOf(last);
-      return mark.quantities.offset === (previous === undefined ? undefined : previous + 1);
+      return what.offset === (previous === undefined ? undefined : previous + 1);
     }
-    case "send-called":
     case "failed":
+      return (
+        last.what.type === "failed" && last.what.exception === what.exception && last.what.message === what.message
+      );
+    case "send-called":
     case "waiting-for-metadata":
       return true;
     default:
@@ -126,15 +114,11 @@ function continues(last: MarkView, mark: MarkView): boolean {
   }
 }
 
-export function markFacts({ first, last, count }: MarkRun, timeline: TimelineInfo, language: Language): MarkFacts {
-  const { peerLane } = first.quantities;
+function markFacts({ first, last, count }: MarkRun, timeline: TimelineInfo, language: Language): MarkFacts {
+  const peerLane = first.what.type === "fault" ? first.what.fault.peerLane : undefined;
   return {
-    ...first.quantities,
-    lastOffset: lastOffsetOf(last),
+    runLastOffset: lastOffsetOf(last),
     count,
-    detail: ABOUT_MEMBERS.has(first.kind)
-      ? first.detail.replace(MEMBER, clientLabels(timeline.lanes, language))
-      : first.detail,
     record: quoted(first.record),
     lastRecord: quoted(last.record),
     partition: first.partition ?? "",
@@ -146,10 +130,24 @@ export function markFacts({ first, last, count }: MarkRun, timeline: TimelineInf
   };
 }
 
+/** From `texts`, or for a fault its text of this form. */
+export function markText(
+  run: MarkRun,
+  texts: MarkTexts,
+  form: "caption" | "label",
+  timeline: TimelineInfo,
+  language: Language,
+): string {
+  const { what } = run.first;
+  const facts = markFacts(run, timeline, language);
+  if (what.type === "fault")
+    return fixSpacing(faultMessages[what.fault.verb][language][form]({ ...facts, ...what.fault }));
+  const labeled = "member" in what ? { ...what, member: clientLabels(timeline.lanes, language)(what.member) } : what;
+  return fixSpacing(textOf<MarkEvent, MarkFacts>(texts, labeled, facts));
+}
+
 export function markSentence(run: MarkRun, timeline: TimelineInfo, language: Language): string {
-  const { kind, verb } = run.first;
-  const sentence = verb ? faultMessages[verb][language].caption : captionMessages[language].mark[kind];
-  return fixSpacing(sentence?.(markFacts(run, timeline, language)) ?? "");
+  return markText(run, captionMessages[language].mark, "caption", timeline, language);
 }
 
 /** One or two plain sentences about these marks, failures preferred. Empty if there are no marks. */

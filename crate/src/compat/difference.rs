@@ -1,6 +1,6 @@
 //! Where two branches first differ: the first mark that one has and the other lacks, or has at another time.
 
-use crate::view::{Mark, Story};
+use crate::view::{Mark, MarkKind, Story};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Difference {
@@ -20,10 +20,7 @@ impl Difference {
         };
         let (mut here, there) = (foreground_marks(new), foreground_marks(old));
         here.retain(|mark| mark.event != action_event);
-        // String ids are local to a story, so the texts are compared.
-        let same = |a: &Mark, b: &Mark| {
-            (a.lane, a.kind, a.quantities(), new.text_of(a)) == (b.lane, b.kind, b.quantities(), old.text_of(b))
-        };
+        let same = |a: &Mark, b: &Mark| (a.lane, a.kind, content(new, a)) == (b.lane, b.kind, content(old, b));
         let common = here.iter().zip(&there).take_while(|(a, b)| a.at == b.at && same(a, b)).count();
         let (a, b) = (here.get(common), there.get(common));
         match (a, b) {
@@ -37,5 +34,14 @@ impl Difference {
             }
             _ => None,
         }
+    }
+}
+
+/// String ids are local to a story, so the text replaces its id.
+fn content<'a>(story: &'a Story, mark: &Mark) -> (i64, i64, Option<&'a str>) {
+    match story.text_of(mark) {
+        None => (mark.a, mark.b, None),
+        text if mark.kind == MarkKind::Configured => (-1, -1, text),
+        text => (mark.a, -1, text),
     }
 }

@@ -1,9 +1,31 @@
 //! Released methods of [`Session`] that the page no longer calls.
 
-use crate::view::Inspected;
-use crate::view::session::{Session, SessionError};
+use crate::experiment::Lesson;
+use crate::ordered::BTreeMap;
+use crate::view::session::{Progress, Session, SessionError};
+use crate::view::{Inspected, UserAction};
 
 impl Session {
+    /// Nothing is simulated yet. `seed` replaces the experiment's own, and a knob that is not named has its default.
+    pub fn new(lesson: Lesson, seed: Option<u64>, knobs: &BTreeMap<String, String>) -> Result<Session, SessionError> {
+        Session::create(lesson, seed, knobs).map_err(|localized| localized.error)
+    }
+
+    /// Simulates until the run is computed, or `should_pause` returns true.
+    pub fn work(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Progress, SessionError> {
+        self.simulate(should_pause).map_err(|localized| localized.error)
+    }
+
+    /// Takes an action. If it is refused, nothing changes.
+    pub fn apply(&mut self, action: UserAction) -> Result<(), SessionError> {
+        self.take_action(action).map_err(|localized| localized.error)
+    }
+
+    /// Removes the last action at or before the position. False if there is none.
+    pub fn undo(&mut self) -> Result<bool, SessionError> {
+        self.undo_action().map_err(|localized| localized.error)
+    }
+
     /// A partition's active segment on its leader's disk at the position.
     #[doc(hidden)]
     pub fn segment(&self, partition: usize) -> Result<Inspected, SessionError> {

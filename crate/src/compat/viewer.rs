@@ -315,7 +315,7 @@ impl Viewer {
 
     /// The chain of causes of what is known of a record at the position.
     pub fn why(&self, record: usize) -> Vec<WhyLink> {
-        self.run().why(record)
+        self.run().why(record).iter().map(|link| link.released()).collect()
     }
 
     /// Records that have been sent at the position.

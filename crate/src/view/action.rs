@@ -59,20 +59,18 @@ pub enum FrameFaultKind {
 }
 
 impl FrameFaultKind {
-    const VERBS: [(FrameFaultKind, Verb); 4] = [
-        (Self::Hold, Verb::Hold),
-        (Self::CutBefore, Verb::CutBefore),
-        (Self::CutAfter, Verb::CutAfter),
-        (Self::SendAgain, Verb::SendAgain),
-    ];
-
     pub(super) fn named(name: &str) -> Option<FrameFaultKind> {
         let verb = Verb::named(name)?;
-        Self::VERBS.into_iter().find_map(|(kind, own)| (own == verb).then_some(kind))
+        [Self::Hold, Self::CutBefore, Self::CutAfter, Self::SendAgain].into_iter().find(|kind| kind.verb() == verb)
     }
 
     pub(super) fn verb(self) -> Verb {
-        Self::VERBS[self as usize].1
+        match self {
+            Self::Hold => Verb::Hold,
+            Self::CutBefore => Verb::CutBefore,
+            Self::CutAfter => Verb::CutAfter,
+            Self::SendAgain => Verb::SendAgain,
+        }
     }
 
     /// `None` if the span is longer than [`SPAN_US_MAX`].

@@ -5,10 +5,11 @@ mod text;
 
 use std::sync::Arc;
 
-pub(crate) use self::text::{Language, explain};
+pub(crate) use self::text::explain;
 use super::run::WarmUp;
-use super::{Narrator, Scene, SceneOptions, StepView, Unplayable};
+use super::{Narrator, RunError, Scene, SceneOptions, StepView, Unplayable};
 use crate::experiment::Variant;
+use crate::message::{Message, message};
 
 /// A lesson played to its end, as `steplog explain` prints it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -22,11 +23,12 @@ pub struct Explanation {
     pub answer: Option<usize>,
     /// The mistakes in the lesson, and the programs that could not continue.
     pub problems: Vec<String>,
+    problem_messages: Vec<Message>,
 }
 
 impl Explanation {
     pub fn of(variant: &Variant, options: &SceneOptions) -> Result<Explanation, Unplayable> {
-        Explanation::with_seed(variant, None, options)
+        Ok(Explanation::with_seed(variant, None, options)?)
     }
 
     /// `seed` replaces the experiment's own.
@@ -34,7 +36,7 @@ impl Explanation {
         variant: &Variant,
         seed: Option<u64>,
         options: &SceneOptions,
-    ) -> Result<Explanation, Unplayable> {
+    ) -> Result<Explanation, RunError> {
         let presentation = &variant.presentation;
         let mut run = WarmUp::new(Arc::new(variant.experiment.clone()), seed)?.finish()?;
         while !run.is_story_current() {
@@ -57,12 +59,14 @@ impl Explanation {
             }
         }
         let failures = run.failures().into_iter();
-        let failures = failures.map(|failure| format!("the program of {} failed: {}", failure.client, failure.what));
+        let failures = failures.map(|(client, reason)| message!("explain-program-failed", client, reason));
+        let problem_messages: Vec<Message> = narrator.problems().iter().cloned().chain(failures).collect();
         Ok(Explanation {
             steps,
             end: run.frontier_snapshot().scene(presentation, options),
             answer: narrator.answer(),
-            problems: narrator.problems().into_iter().chain(failures).collect(),
+            problems: problem_messages.iter().map(Message::to_string).collect(),
+            problem_messages,
         })
     }
 }

@@ -1,11 +1,13 @@
 //! How each fault is shown. Its texts are in `www/src/messages/faults.ts`, by [`Verb`].
 //!
-//! A new fault can reuse the kinds and the status of a similar one. It then has that fault's colour, importance and
-//! [quantities](super::quantity), with its own texts.
+//! A new fault can reuse the kinds and the status of a similar one. It then has that fault's colour and importance,
+//! with its own texts.
 
-use super::run::Run;
+use serde::Serialize;
+
+use super::story::NamedError;
 use super::{MarkKind, Status, WhyKind};
-use crate::sim::{EventKind, Fault, FrameAction, ProcessId, Verb};
+use crate::sim::{Fault, FrameAction, ProcessId, Verb};
 
 #[derive(Clone, Copy)]
 pub(super) struct Appearance {
@@ -53,18 +55,28 @@ pub(super) fn lane_process(fault: &Fault) -> Option<ProcessId> {
     link_ends(fault).map(|(first, _)| first).or(fault.process())
 }
 
-/// The `a` of a fault's mark or link: an injected error code, the duration of another frame fault in ms, the lane at a
-/// link's second end, or −1.
-pub(super) fn parameter(fault: &Fault, lane_of: impl Fn(ProcessId) -> Option<usize>) -> i64 {
-    match fault {
-        Fault::Frame { action: FrameAction::Error(code), .. } => (*code).into(),
-        Fault::Frame { action, .. } => action.span().as_ms() as i64,
-        _ => link_ends(fault).and_then(|(_, second)| lane_of(second)).map_or(-1, |lane| lane as i64),
-    }
+/// A fault as a mark or a link shows it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct FaultEvent {
+    pub verb: Verb,
+    /// The span of a frame fault.
+    pub ms: Option<u64>,
+    /// An injected one.
+    pub error: Option<NamedError>,
+    /// The second end of a link, if it has a lane.
+    pub peer_lane: Option<usize>,
 }
 
-/// The fault that an event injects. A program can process records in the same event, so not all its marks are faults.
-pub(super) fn fault_at(run: &Run, event: u64) -> Option<Fault> {
-    let EventKind::Fault(fault) = run.event(event)?.what else { return None };
-    Some(fault)
+impl FaultEvent {
+    pub(super) fn of(fault: &Fault, lane_of: impl Fn(ProcessId) -> Option<usize>) -> FaultEvent {
+        let (ms, error) = match fault {
+            Fault::Frame { action: FrameAction::Error(code), .. } => (None, Some(NamedError(*code))),
+            Fault::Frame { action, .. } => (Some(action.span().as_ms()), None),
+            _ => (None, None),
+        };
+        let peer_lane = link_ends(fault).and_then(|(_, second)| lane_of(second));
+        FaultEvent { verb: fault.verb(), ms, error, peer_lane }
+    }
 }

@@ -61,15 +61,26 @@ pub const RECORD_FIELDS: [&str; 13] = [
     "header_value",
 ];
 
-pub(super) fn frame(bytes: Bytes, row: &FrameRow) -> Inspected {
+/// `bytes` are a frame with its size prefix.
+pub(super) fn tree(bytes: &Bytes, row: &FrameRow) -> Tree {
     let body = bytes.slice(SIZE_PREFIX_BYTES.min(bytes.len())..);
-    let (tree, _) = match row.kind {
-        FrameKind::Response => wire::tree::response(&body, ApiKey(row.api_key), row.api_version),
-        _ => wire::tree::request(&body),
-    };
+    match row.kind {
+        FrameKind::Response => wire::tree::response(&body, ApiKey(row.api_key), row.api_version).0,
+        _ => wire::tree::request(&body).0,
+    }
+}
+
+/// The typed value of one of a frame's fields. `None` for the size prefix, and inside a batch.
+pub(super) fn leaf<'a>(tree: &'a Tree, field: &Field) -> Option<&'a Leaf> {
+    let position = (field.depth, field.start.checked_sub(SIZE_PREFIX_BYTES)?, field.end - SIZE_PREFIX_BYTES);
+    Some(&tree.nodes.iter().find(|node| (node.depth, node.start as usize, node.end as usize) == position)?.value)
+}
+
+pub(super) fn frame(bytes: Bytes, row: &FrameRow) -> Inspected {
+    let tree = tree(&bytes, row);
     let mut fields = vec![Field {
         name: "size".to_owned(),
-        value: body.len().to_string(),
+        value: bytes.len().saturating_sub(SIZE_PREFIX_BYTES).to_string(),
         start: 0,
         end: SIZE_PREFIX_BYTES.min(bytes.len()),
         depth: 0,

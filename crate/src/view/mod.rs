@@ -11,7 +11,7 @@ mod log_sizes;
 mod narration;
 mod observer;
 pub(crate) mod output;
-mod quantity;
+mod released;
 pub(crate) mod report;
 pub(crate) mod run;
 mod scene;
@@ -33,6 +33,7 @@ pub use inspect::{BATCH_HEADER, Field, Inspected, RECORD_FIELDS, frame_fields};
 pub use log_sizes::{BatchSizes, FieldSize};
 pub(crate) use narration::Narrator;
 pub use narration::{QuestionView, StepView};
+pub use released::{Mark, MarkKind, WhyKind, WhyLink};
 pub use scene::types::*;
 pub(crate) use snapshot::Snapshot;
 pub use state::{CoordinatorView, GroupView, MarkerView, MemberView, OffsetView, RowView, TransactionView};
@@ -41,8 +42,8 @@ pub use step_frame::StepFrame;
 pub use story::*;
 #[doc(hidden)]
 pub use storyboard::Shot;
+pub(crate) use unplayable::RunError;
 pub use unplayable::Unplayable;
-pub use why::{WhyKind, WhyLink};
 
 #[doc(hidden)]
 pub use self::ViewerAction as Deed;

@@ -2,11 +2,11 @@
 
 use serde::Serialize;
 
-use super::explanation::Language;
 use super::observer::Observer;
 use super::state::servers;
 use super::{Outcome, Snapshot, StepFrame, files, step_frame};
 use crate::experiment::{Anchor, FilesFocus, Fragment, NarrationStep, Prediction, Presentation, Tab, Text};
+use crate::message::{Language, Message, message};
 use crate::node::{EffectKind, Input, Note};
 use crate::script::expression::{Expr, GroupObservation, Observation, Operator, Value};
 use crate::sim::{Event, EventKind};
@@ -53,7 +53,7 @@ pub(crate) struct Narrator {
     steps: Vec<StepView>,
     answer: Option<usize>,
     outcome: Option<Outcome>,
-    problems: Vec<String>,
+    problems: Vec<Message>,
 }
 
 impl Narrator {
@@ -94,8 +94,8 @@ impl Narrator {
             self.reach(snapshot);
         }
         if self.next_step().is_some() {
-            let problem = "never reached: its `when` does not hold at any event after the previous step";
-            self.problems.push(format!("step {}: {problem}", self.steps.len() + 1));
+            let problem = message!("narration-never-reached");
+            self.problems.push(message!("narration-step", number = self.steps.len() + 1, problem));
         }
         if self.outcome.is_none() {
             self.outcome = Some(snapshot.outcome(&self.presentation));
@@ -118,8 +118,8 @@ impl Narrator {
     }
 
     /// The mistakes in the lesson that this run has shown so far.
-    pub fn problems(&self) -> Vec<String> {
-        self.problems.clone()
+    pub fn problems(&self) -> &[Message] {
+        &self.problems
     }
 
     fn next_step(&self) -> Option<&NarrationStep> {
@@ -134,10 +134,12 @@ impl Narrator {
             problems.extend(check_problem(check, &observer));
         }
         if let Some(Err(problem)) = step.files.as_ref().map(|focus| files::narration::check(&observer, focus)) {
-            problems.push(format!("`files`: {problem}"));
+            problems.push(message!("narration-key", key = "files", problem));
         }
         let frame = step.frame.as_ref().and_then(|focus| {
-            step_frame::select(&observer, focus).map_err(|problem| problems.push(format!("`frame`: {problem}"))).ok()
+            step_frame::select(&observer, focus)
+                .map_err(|problem| problems.push(message!("narration-key", key = "frame", problem)))
+                .ok()
         });
         let en = fill(&step.text.en, &observer, &self.presentation, "en", |text| text.en, &mut problems);
         let zh = fill(&step.text.zh, &observer, &self.presentation, "zh", |text| text.zh, &mut problems);
@@ -162,7 +164,7 @@ impl Narrator {
             self.outcome = Some(observer.outcome(&self.presentation));
         }
         let number = self.steps.len();
-        self.problems.extend(problems.iter().map(|problem| format!("step {number}: {problem}")));
+        self.problems.extend(problems.iter().map(|problem| message!("narration-step", number, problem)));
     }
 }
 
@@ -189,16 +191,20 @@ fn holds(condition: &Expr, observer: &Observer<'_>) -> bool {
 }
 
 /// Describes the first false conjunct of a check, with the values that it compares.
-fn check_problem(check: &Expr, observer: &Observer<'_>) -> Option<String> {
-    let value = |side: &Expr| side.evaluate(observer).map_or("no value".to_string(), |value| value.to_string());
+fn check_problem(check: &Expr, observer: &Observer<'_>) -> Option<Message> {
+    let value = |side: &Expr| side.evaluate(observer).map_or_else(|| message!("narration-no-value"), Message::verbatim);
     let conjuncts = check.conjuncts();
     let (index, failed) = conjuncts.iter().enumerate().find(|(_, part)| !holds(part, observer))?;
-    let part = if conjuncts.len() > 1 { format!("part {} of `check`", index + 1) } else { "`check`".to_string() };
+    let part = if conjuncts.len() > 1 {
+        message!("narration-check-part", number = index + 1)
+    } else {
+        Message::verbatim("`check`")
+    };
     Some(match failed {
         Expr::Binary(_, left, right) => {
-            format!("{part} does not hold: left is {}, right is {}", value(left), value(right))
+            message!("narration-comparison-false", part, left = value(left), right = value(right))
         }
-        other => format!("{part} does not hold: it is {}", value(other)),
+        other => message!("narration-check-false", part, value = value(other)),
     })
 }
 
@@ -208,10 +214,10 @@ fn fill(
     presentation: &Presentation,
     language: &str,
     select: fn(Text) -> String,
-    problems: &mut Vec<String>,
+    problems: &mut Vec<Message>,
 ) -> String {
     let mut text = String::new();
-    let mut placeholders = 0;
+    let mut placeholders = 0_usize;
     for fragment in fragments {
         match fragment {
             Fragment::Text(literal) => text.push_str(literal),
@@ -220,7 +226,7 @@ fn fill(
                 let value =
                     expression.evaluate(observer).map(|value| select(display(expression, &value, presentation)));
                 if value.is_none() {
-                    problems.push(format!("placeholder {placeholders} of `text.{language}` has no value"));
+                    problems.push(message!("narration-empty-placeholder", number = placeholders, language));
                 }
                 for character in value.as_deref().unwrap_or("?").chars() {
                     text.extend(matches!(character, '\\' | '*' | '`').then_some('\\'));
@@ -246,7 +252,7 @@ pub(super) fn with_labels(expression: &Expr, value: &Value, presentation: &Prese
     };
     let has_label = names.iter().any(|name| presentation.label(name).is_some());
     (has_label && expression.calls(&[Observation::Group(GroupObservation::Members)]))
-        .then(|| Text { en: format(Language::En).en, zh: format(Language::Zh).zh })
+        .then(|| Text { en: format(Language::English).en, zh: format(Language::Chinese).zh })
 }
 
 fn display(expression: &Expr, value: &Value, presentation: &Presentation) -> Text {
@@ -260,12 +266,12 @@ pub(super) fn format_value(value: &Value) -> Text {
         Value::Texts(texts) => texts.clone(),
         other => vec![other.to_string()],
     };
-    let join = |separator: &str, empty: &str| match items.as_slice() {
-        [] => empty.to_string(),
-        [first, .., last] if items.len() > LIST_ITEMS_MAX => format!("{first} … {last}"),
-        items => items.join(separator),
+    let message = match items.as_slice() {
+        [] => message!("narration-empty-list"),
+        [first, .., last] if items.len() > LIST_ITEMS_MAX => Message::verbatim(format!("{first} … {last}")),
+        items => Message::list(items.iter().map(Message::verbatim).collect()),
     };
-    Text { en: join(", ", "none"), zh: join("、", "无") }
+    Text { en: message.text(Language::English), zh: message.text(Language::Chinese) }
 }
 
 fn question(question: &Prediction, presentation: &Presentation) -> QuestionView {
@@ -275,8 +281,8 @@ fn question(question: &Prediction, presentation: &Presentation) -> QuestionView 
     QuestionView { text: question.text.clone(), choices: choices.collect() }
 }
 
-fn answer(question: &Prediction, observer: &Observer<'_>) -> Result<usize, String> {
-    let value = question.answer.evaluate(observer).ok_or("the question's `answer` has no value")?;
+fn answer(question: &Prediction, observer: &Observer<'_>) -> Result<usize, Message> {
+    let value = question.answer.evaluate(observer).ok_or_else(|| message!("narration-no-answer"))?;
     let index = question.choices.iter().position(|choice| choice.value == value);
-    index.ok_or_else(|| format!("the question's `answer` is {value}, which is not one of its choices"))
+    index.ok_or_else(|| message!("narration-answer-not-a-choice", value = value.to_string()))
 }

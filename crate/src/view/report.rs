@@ -9,9 +9,11 @@ use std::sync::Arc;
 
 use self::conclusion::Conclusion;
 use self::findings::{Ending, Run};
+use super::RunError;
 use super::output::{ExitStatus, Output, escape_controls};
 use crate::experiment::{Experiment, Report, RunMode, Variant};
 use crate::lab::Lab;
+use crate::message::{Argument, Language, Message, message};
 use crate::node::Duration;
 use crate::runner::Unfinished;
 use crate::script::Measures;
@@ -28,6 +30,8 @@ pub(crate) struct RunOptions {
     /// Long values and lists are not shortened.
     pub full: bool,
     pub json: bool,
+    /// Of the warnings and errors on stderr.
+    pub language: Language,
 }
 
 impl RunOptions {
@@ -49,6 +53,8 @@ impl RunOptions {
 pub(crate) struct RunResults<'a> {
     pub report: Report,
     pub measures: &'a Measures,
+    /// Parallel to the failures of `measures`.
+    pub failure_messages: &'a [Message],
     /// Every program finished or failed.
     pub ended: bool,
     pub unfinished: &'a [Unfinished],
@@ -57,36 +63,44 @@ pub(crate) struct RunResults<'a> {
 }
 
 /// The error, if the experiment does not support this run mode.
-pub(crate) fn unsupported(experiment: &Experiment, mode: RunMode) -> Option<Output> {
-    let reason = &experiment.left_out.iter().find(|left| left.place == mode)?.reason.en;
-    let error = format!("{} does not support the run mode `{}`: {reason}", experiment.name, mode.name());
-    Some(Output::error(ExitStatus::Unsupported, &error))
+pub(crate) fn unsupported(experiment: &Experiment, mode: RunMode, language: Language) -> Option<Output> {
+    let reason = language.of(&experiment.left_out.iter().find(|left| left.place == mode)?.reason);
+    let error = message!("report-unsupported-mode", name = experiment.name, mode = mode.name(), reason);
+    Some(Output::error(ExitStatus::Unsupported, &error.text(language)))
+}
+
+/// The cluster at t = 0, without a trace. `seed` replaces the experiment's own.
+pub(crate) fn warmed_up(experiment: &Experiment, seed: Option<u64>) -> Result<Lab, RunError> {
+    let mut lab = Lab::create(Arc::new(experiment.clone()), seed).map_err(RunError::Config)?;
+    while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
+    Ok(lab)
 }
 
 /// Runs the variant in the simulator, with the same trace as in the page.
 pub(crate) fn simulate(variant: &Variant, options: &RunOptions) -> Output {
-    if let Some(error) = unsupported(&variant.experiment, RunMode::Run) {
+    if let Some(error) = unsupported(&variant.experiment, RunMode::Run, options.language) {
         return error;
     }
-    let mut lab = match Lab::new(Arc::new(variant.experiment.clone()), options.seed) {
+    let mut lab = match warmed_up(&variant.experiment, options.seed) {
         Ok(lab) => lab,
-        Err(error) => return Output::error(ExitStatus::Invalid, &error),
+        Err(error) => {
+            let status = if matches!(error, RunError::Config(_)) { ExitStatus::Invalid } else { ExitStatus::Failed };
+            return Output::error(status, &error.to_message().text(options.language));
+        }
     };
-    if let Err(error) = lab.warm_up(&mut NoTrace) {
-        return Output::error(ExitStatus::Failed, &error);
-    }
     lab.run(Some(options.limit()), &mut NoTrace);
     let programs = lab.programs();
     let (ended, unfinished) = (programs.ended(), programs.unfinished());
     let report = lab.report(RunMode::Run, ended);
-    let results = RunResults { report, measures: programs.measures(), ended, unfinished: &unfinished, remarks: &[] };
+    let (measures, failure_messages) = (programs.measures(), programs.failure_messages());
+    let results = RunResults { report, measures, failure_messages, ended, unfinished: &unfinished, remarks: &[] };
     render(variant, options, results)
 }
 
 /// The report on stdout, and remarks, warnings and errors on stderr.
 pub(crate) fn render(variant: &Variant, options: &RunOptions, results: RunResults<'_>) -> Output {
-    let RunResults { report, measures, ended, unfinished, remarks } = results;
-    let run = Run::new(variant, report, measures, options.ending(ended), unfinished);
+    let RunResults { report, measures, failure_messages, ended, unfinished, remarks } = results;
+    let run = Run::new(variant, report, measures, failure_messages, options.ending(ended), unfinished);
     let stdout = match options.json {
         true => json::json(&run),
         false => {
@@ -98,11 +112,10 @@ pub(crate) fn render(variant: &Variant, options: &RunOptions, results: RunResult
             escape_controls(&text::text(&run, &conclusion, options.full))
         }
     };
-    let mut stderr = String::new();
-    for (prefix, lines) in [("", remarks), ("steplog: warning: ", &run.warnings[..]), ("steplog: ", &run.errors[..])] {
-        stderr += &text::lines(lines.iter().map(|line| format!("{prefix}{line}")).collect(), options.full);
-    }
-    let stderr = escape_controls(&stderr);
+    let line = |message: &Message| format!("steplog: {}", message.text(options.language));
+    let warnings = run.warnings.iter().map(|warning| line(&message!("report-warning", warning))).collect();
+    let sections = [remarks.to_vec(), warnings, run.errors.iter().map(line).collect()];
+    let stderr = escape_controls(&sections.map(|lines| text::lines(lines, options.full, options.language)).concat());
     Output { stdout, stderr, status: if run.report.ok { ExitStatus::Success } else { ExitStatus::Failed } }
 }
 

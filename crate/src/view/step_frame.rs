@@ -3,11 +3,12 @@
 use serde::Serialize;
 
 use super::observer::Observer;
-use super::{Field, FrameKind, Inspected};
+use super::{Field, FrameKind, Inspected, inspect};
 use crate::experiment::{Direction, FrameFocus};
-use crate::script::syntax::did_you_mean;
+use crate::message::{Message, message};
 use crate::wire::messages::consumer_protocol::{ConsumerProtocolAssignment, ConsumerProtocolSubscription};
 use crate::wire::prefixed::decode_versioned;
+use crate::wire::tree::{Leaf, Tree};
 use crate::wire::{ApiKey, ErrorCode};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -24,29 +25,27 @@ pub struct StepFrame {
 }
 
 /// The last matching frame that was sent between t = 0 and the observer's position.
-pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<StepFrame, String> {
+pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<StepFrame, Message> {
     let (snapshot, api) = (observer.snapshot, ApiKey(focus.api_key));
-    let (kind, direction) = match focus.direction {
-        Direction::Request => (FrameKind::Request, "request"),
-        Direction::Response => (FrameKind::Response, "response"),
+    let (kind, name) = match focus.direction {
+        Direction::Request => (FrameKind::Request, message!("narration-request", api = api.name())),
+        Direction::Response => (FrameKind::Response, message!("narration-response", api = api.name())),
     };
-    let name = format!("{} {direction}", api.name());
     let matching = snapshot.story.numbered_frames().filter(|(_, frame)| {
         let is_end = |lane| frame.from == lane || frame.to == lane;
         (frame.api_key, frame.kind) == (api.0, kind)
             && (observer.history.first_event..snapshot.ordinal).contains(&frame.event)
             && focus.ends.iter().all(|end| observer.lane(Some(end)).flatten().is_some_and(is_end))
     });
-    let (id, frame) =
-        matching.last().ok_or_else(|| format!("no such {name} has been sent between clients and nodes in focus"))?;
-    let inspected = snapshot.frame(id).ok_or_else(|| format!("the bytes of the {name} are not available"))?;
-    let mut fields = Vec::new();
+    let (id, frame) = matching.last().ok_or_else(|| message!("narration-no-frame", name))?;
+    let inspected = snapshot.frame(id).ok_or_else(|| message!("narration-no-bytes", name))?;
+    let (tree, mut fields) = (inspect::tree(&inspected.bytes, frame), Vec::new());
     for path in &focus.fields {
         let found = (0..inspected.fields.len()).filter(|index| has_path(&inspected.fields[..=*index], path));
-        let values: Vec<String> = found.map(|index| value(&inspected, index, api)).collect();
+        let values: Vec<String> = found.map(|index| value(&inspected, &tree, index, api)).collect();
         if values.is_empty() {
-            let near = did_you_mean(path, inspected.fields.iter().map(|field| field.name.as_str()));
-            return Err(format!("the {name} has no field `{path}`{near}"));
+            let known = inspected.fields.iter().map(|field| field.name.as_str());
+            return Err(message!("narration-no-frame-field", name, path).suggesting(path, known));
         }
         fields.push((path.clone(), values.join(", ")));
     }
@@ -68,16 +67,17 @@ fn has_path(fields: &[Field], path: &str) -> bool {
 }
 
 /// A field's value, with the contents of an array or a struct.
-fn value(frame: &Inspected, index: usize, api: ApiKey) -> String {
+fn value(frame: &Inspected, tree: &Tree, index: usize, api: ApiKey) -> String {
     let field = &frame.fields[index];
-    let is_array = field.value.starts_with('[');
-    if !is_array && !field.value.is_empty() {
-        return decoded(frame, field, api).unwrap_or_else(|| field.value.clone());
-    }
+    let is_array = match inspect::leaf(tree, field) {
+        Some(Leaf::Array(_)) => true,
+        Some(Leaf::Struct) => false,
+        leaf => return leaf.and_then(|leaf| decoded(frame, field, leaf, api)).unwrap_or_else(|| field.value.clone()),
+    };
     let mut items = Vec::new();
     for (at, child) in frame.fields.iter().enumerate().skip(index + 1).take_while(|(_, of)| of.depth > field.depth) {
         if child.depth == field.depth + 1 && child.name != "tagged_fields" {
-            let value = value(frame, at, api);
+            let value = value(frame, tree, at, api);
             items.push(if is_array { value } else { format!("{}: {value}", child.name) });
         }
     }
@@ -85,11 +85,12 @@ fn value(frame: &Inspected, index: usize, api: ApiKey) -> String {
 }
 
 /// The name of an error code, or the topics or partitions in a payload of the consumer protocol.
-fn decoded(frame: &Inspected, field: &Field, api: ApiKey) -> Option<String> {
-    if field.name.ends_with("error_code") {
-        return Some(ErrorCode(field.value.parse().ok()?).name().to_owned());
-    }
-    let length: usize = field.value.strip_suffix(" B")?.parse().ok()?;
+fn decoded(frame: &Inspected, field: &Field, leaf: &Leaf, api: ApiKey) -> Option<String> {
+    let length = match *leaf {
+        Leaf::Int(code) if field.name.ends_with("error_code") => return Some(ErrorCode(code as i16).name().to_owned()),
+        Leaf::Bytes { length } => length as usize,
+        _ => return None,
+    };
     let payload = frame.bytes.slice(field.end.checked_sub(length)?..field.end);
     let mut names = Vec::new();
     match api {

@@ -1,7 +1,8 @@
 //! The errors of a run.
 
-use crate::experiment::BadConfig;
+use crate::experiment::{BadConfig, InvalidConfig};
 use crate::lab::WarmUpError;
+use crate::message::{Argument, Message, message};
 use crate::sim::ReplayDiverged;
 
 /// Why an experiment cannot be opened, or a position not be reached.
@@ -28,5 +29,40 @@ impl std::error::Error for Unplayable {}
 impl From<ReplayDiverged> for Unplayable {
     fn from(diverged: ReplayDiverged) -> Unplayable {
         Unplayable::Astray(diverged)
+    }
+}
+
+/// [`Unplayable`] with its text in every language.
+#[derive(Debug)]
+pub(crate) enum RunError {
+    Config(InvalidConfig),
+    /// The reason why the cluster did not warm up.
+    WarmUp(Message),
+    Diverged(ReplayDiverged),
+}
+
+impl Argument for RunError {
+    fn to_message(&self) -> Message {
+        match self {
+            RunError::Config(error) => error.to_message(),
+            RunError::WarmUp(why) => message!("warm-up-failed", why),
+            RunError::Diverged(error) => Message::verbatim(error),
+        }
+    }
+}
+
+impl From<ReplayDiverged> for RunError {
+    fn from(diverged: ReplayDiverged) -> RunError {
+        RunError::Diverged(diverged)
+    }
+}
+
+impl From<RunError> for Unplayable {
+    fn from(error: RunError) -> Unplayable {
+        match error {
+            RunError::Config(error) => Unplayable::Config(error.into()),
+            RunError::WarmUp(reason) => Unplayable::Cold(WarmUpError(reason.to_string())),
+            RunError::Diverged(error) => Unplayable::Astray(error),
+        }
     }
 }

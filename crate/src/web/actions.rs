@@ -3,7 +3,7 @@
 use tsify::Ts;
 use wasm_bindgen::prelude::*;
 
-use super::{Result, Session, list_to_js, to_js};
+use super::{Result, ReturnedMessage, Session, list_to_js, to_js};
 use crate::console::TerminalView;
 use crate::view::session::{Controls, JournalEntry};
 
@@ -11,13 +11,13 @@ use crate::view::session::{Controls, JournalEntry};
 impl Session {
     /// Removes the last action at or before the position, and those after it. Call `work` until the run is ready.
     pub fn undo(&mut self) -> Result<bool> {
-        Ok(self.0.undo()?)
+        Ok(self.0.undo_action().map_err(|error| error.message)?)
     }
 
     /// Why the first of `Progress.unapplied` could not be applied.
     #[wasm_bindgen(js_name = linkError)]
-    pub fn link_error(&self) -> Option<String> {
-        self.0.link_error().map(str::to_owned)
+    pub fn link_error(&self) -> Result<Option<Ts<ReturnedMessage>>> {
+        self.0.link_error_message().cloned().map(ReturnedMessage).map(to_js).transpose()
     }
 
     pub fn journal(&self) -> Result<Vec<Ts<JournalEntry>>> {

@@ -1,7 +1,5 @@
 //! The exports that only the site's build calls: compiling all experiments together, and measuring a finished run.
 
-use std::sync::Arc;
-
 use serde::{Deserialize, Serialize};
 use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
@@ -10,10 +8,12 @@ use super::{Result, list_to_js, to_js};
 use crate::experiment::reader::{self, Catalog};
 use crate::experiment::{Lesson, Text};
 use crate::lab::Lab;
+use crate::message::Message;
 use crate::ordered::BTreeMap;
 use crate::script::Names;
 use crate::script::expression::{self, Value};
 use crate::sim::NoTrace;
+use crate::view::report::warmed_up;
 
 #[derive(Deserialize, Tsify)]
 pub struct CatalogSources {
@@ -92,7 +92,7 @@ fn twins(lessons: &[Lesson]) -> Result<BTreeMap<String, Lesson>> {
                 let first = &twins.entry(twin.clone()).or_insert(opened).name;
                 if *first != lesson.name {
                     let message = format!("{first} and {} both offer the twin {twin}: keep one", lesson.name);
-                    return Err(JsError::new(&message));
+                    return Err(Message::verbatim(message).into());
                 }
             }
         }
@@ -100,7 +100,7 @@ fn twins(lessons: &[Lesson]) -> Result<BTreeMap<String, Lesson>> {
     for lesson in lessons.iter().filter(|lesson| lesson.variants.iter().any(|one| !one.presentation.steps.is_empty())) {
         if let Some(Lesson { name, .. }) = twins.get(&lesson.name) {
             let message = format!("{} is a twin in {name}, so its steps are never shown: move them there", lesson.name);
-            return Err(JsError::new(&message));
+            return Err(Message::verbatim(message).into());
         }
     }
     Ok(twins)
@@ -118,9 +118,7 @@ pub struct Measured(Vec<String>);
 impl FinishedRun {
     #[wasm_bindgen(constructor)]
     pub fn new(compiled: &[u8]) -> Result<FinishedRun> {
-        let experiment = Lesson::from_bytes(compiled)?.variant(&BTreeMap::new())?.experiment.clone();
-        let mut lab = Lab::new(Arc::new(experiment), None).map_err(|error| JsError::new(&error.to_string()))?;
-        lab.warm_up(&mut NoTrace).map_err(|error| JsError::new(&error.0))?;
+        let mut lab = warmed_up(&Lesson::from_bytes(compiled)?.variant(&BTreeMap::new())?.experiment, None)?;
         lab.run(None, &mut NoTrace);
         Ok(FinishedRun(lab))
     }
@@ -139,8 +137,8 @@ impl FinishedRun {
             kept: kept.map(|(name, asks)| (name.as_str(), *asks)).collect(),
             ..Names::default()
         };
-        let expression =
-            expression::parse(text, &names).map_err(|error| JsError::new(&format!("{text}: {}", error.message)))?;
+        let (expression, _) = expression::parse_fact(text, &names)
+            .map_err(|error| Message::verbatim(text).with_detail(&error.message))?;
         to_js(Measured(match expression.value(self.0.programs().measures()) {
             Some(Value::Int(int)) => vec![int.to_string()],
             Some(Value::Bool(bool)) => vec![bool.to_string()],

@@ -6,8 +6,9 @@ use wasm_bindgen::prelude::*;
 
 use super::{Knobs, Result, to_js};
 use crate::experiment::{Lesson, Variant};
+use crate::message::{Argument, Language, Message};
 use crate::node::Duration;
-use crate::view::explanation::{Language, explain};
+use crate::view::explanation::explain;
 use crate::view::output::{ExitStatus, Output};
 use crate::view::report::{self, RunOptions};
 
@@ -21,6 +22,7 @@ pub struct CommandOutput {
 
 /// The arguments are the options of `steplog run`.
 #[wasm_bindgen(js_name = runCommand)]
+#[allow(clippy::too_many_arguments, reason = "an object of options would need a deserializer")]
 pub fn run_command(
     compiled: &[u8],
     knobs: Ts<Knobs>,
@@ -29,11 +31,14 @@ pub fn run_command(
     time_limit_us: f64,
     full: bool,
     json: bool,
+    lang: &str,
 ) -> Result<Ts<CommandOutput>> {
+    let language = language(lang);
     let duration = |us: f64| Duration::from_us(us as u64);
-    let options = RunOptions { seed, until: until_us.map(duration), time_limit: duration(time_limit_us), full, json };
+    let options =
+        RunOptions { seed, until: until_us.map(duration), time_limit: duration(time_limit_us), full, json, language };
     let lesson = Lesson::from_bytes(compiled)?;
-    output_to_js(match chosen_variant(&lesson, &knobs.to_rust()?) {
+    output_to_js(match chosen_variant(&lesson, &knobs.to_rust()?, language) {
         Ok(variant) => report::simulate(variant, &options),
         Err(error) => error,
     })
@@ -48,11 +53,11 @@ pub fn explain_command(
     lang: &str,
     all: bool,
 ) -> Result<Ts<CommandOutput>> {
-    let language = if lang == "zh" { Language::Zh } else { Language::En };
+    let language = language(lang);
     let lesson = Lesson::from_bytes(compiled)?;
     let variants = match all {
         true => Ok(lesson.variants.as_slice()),
-        false => chosen_variant(&lesson, &knobs.to_rust()?).map(std::slice::from_ref),
+        false => chosen_variant(&lesson, &knobs.to_rust()?, language).map(std::slice::from_ref),
     };
     output_to_js(match variants {
         Ok(variants) => explain(name, variants, language),
@@ -60,8 +65,19 @@ pub fn explain_command(
     })
 }
 
-fn chosen_variant<'a>(lesson: &'a Lesson, knobs: &Knobs) -> std::result::Result<&'a Variant, Output> {
-    lesson.variant(&knobs.0).map_err(|error| Output::error(ExitStatus::Invalid, &format!("{}: {error}", lesson.name)))
+fn language(tag: &str) -> Language {
+    if tag == "zh" { Language::Chinese } else { Language::English }
+}
+
+fn chosen_variant<'a>(
+    lesson: &'a Lesson,
+    knobs: &Knobs,
+    language: Language,
+) -> std::result::Result<&'a Variant, Output> {
+    lesson.variant(&knobs.0).map_err(|error| {
+        let error = Message::verbatim(&lesson.name).with_detail(&error.to_message());
+        Output::error(ExitStatus::Invalid, &error.text(language))
+    })
 }
 
 fn output_to_js(Output { stdout, stderr, status }: Output) -> Result<Ts<CommandOutput>> {

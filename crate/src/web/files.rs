@@ -6,6 +6,7 @@ use tsify::Ts;
 use wasm_bindgen::prelude::*;
 
 use super::{Result, Session, list_to_js, to_js};
+use crate::message::{Message, message};
 use crate::view::files::{self, FileInfo, FilePart, Lookup, ReplicaDirectory, SegmentPage};
 
 /// A partition's files, from a broker or from the reader. Call `free` when it is no longer needed.
@@ -54,8 +55,8 @@ impl Directory {
     }
 }
 
-fn no_file(name: &str) -> JsError {
-    JsError::new(&format!("there is no file `{name}`: use a name from files()"))
+fn no_file(name: &str) -> Message {
+    message!("session-unknown-file", name)
 }
 
 #[wasm_bindgen]

@@ -3,37 +3,34 @@
 use tsify::Ts;
 use wasm_bindgen::prelude::*;
 
-use super::{list_to_js, to_js};
+use super::{Result, ReturnedMessage, list_to_js, to_js};
 use crate::experiment::Lesson;
+use crate::experiment::reader;
 use crate::experiment::reader::editor::{self, Diagnostic, Vocabulary};
-use crate::experiment::reader::{self, FileError};
+use crate::message::{Argument, Message};
 
 /// Compiles the text of an `experiment.toml` to the bytes that the engine opens. Throws all of its errors, each as a
 /// line `file:line:column: message`.
 #[wasm_bindgen]
-pub fn compile(name: &str, file: &str, text: &str) -> Result<Vec<u8>, JsError> {
+pub fn compile(name: &str, file: &str, text: &str) -> Result<Vec<u8>> {
     let lesson = reader::check_lesson(name, file, text, None);
-    Ok(lesson.map_err(|errors| JsError::new(&lines(&errors).join("\n")))?.to_bytes())
+    Ok(lesson.map_err(|errors| Message::joined(errors.iter().map(Argument::to_message).collect(), "\n"))?.to_bytes())
 }
 
 /// The warnings about the file of a compiled lesson, in the form of its errors.
 #[wasm_bindgen]
-pub fn warnings(compiled: &[u8]) -> Result<Vec<String>, JsError> {
-    Ok(lines(&Lesson::from_bytes(compiled)?.warnings))
-}
-
-fn lines(errors: &[FileError]) -> Vec<String> {
-    errors.iter().map(ToString::to_string).collect()
+pub fn warnings(compiled: &[u8]) -> Result<Vec<Ts<ReturnedMessage>>> {
+    list_to_js(Lesson::from_bytes(compiled)?.warning_messages().into_iter().map(ReturnedMessage).collect())
 }
 
 /// All errors in the text of an `experiment.toml`, in its order. If `compile` accepts it, its warnings.
 #[wasm_bindgen]
-pub fn diagnose(text: &str) -> Result<Vec<Ts<Diagnostic>>, JsError> {
+pub fn diagnose(text: &str) -> Result<Vec<Ts<Diagnostic>>> {
     list_to_js(editor::diagnose(text, None))
 }
 
 /// The words that an editor can complete.
 #[wasm_bindgen]
-pub fn vocabulary() -> Result<Ts<Vocabulary>, JsError> {
+pub fn vocabulary() -> Result<Ts<Vocabulary>> {
     to_js(editor::vocabulary())
 }

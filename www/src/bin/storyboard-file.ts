@@ -7,11 +7,14 @@ import type { Knobs, Storyboard, StoryboardsHeader } from "../lab/storyboards.js
 import { pagesStartUs } from "../views/sequence/pages.js";
 
 /** The engine must be loaded. */
-export function storyboardFile(compiled: Uint8Array, identity: Omit<StoryboardsHeader, "variants">): Buffer {
+export function storyboardFile(compiled: Uint8Array, identity: Pick<StoryboardsHeader, "version" | "file">): Buffer {
   const made = knobChoices(compiled).map((knobs) => ({ knobs, storyboard: storyboardOf(compiled, knobs) }));
   const variants = made.filter(({ storyboard }) => storyboard.steps.length > 0);
   const header: StoryboardsHeader = {
     ...identity,
+    hasShareConsumers: variants.some(({ storyboard }) =>
+      storyboard.lesson.clients.some(({ kind }) => kind === "share-consumer"),
+    ),
     variants: variants.map(({ knobs, storyboard }) => ({ knobs, seed: storyboard.lesson.seed })),
   };
   return gzipSync(

@@ -22,6 +22,7 @@ export interface StoryboardsHeader {
   version: string;
   /** For an author's lesson: its file, as `comparable` gives it. */
   file?: string;
+  hasShareConsumers: boolean;
   variants: { knobs: Knobs; seed: string }[];
 }
 
@@ -69,7 +70,7 @@ export class Storyboards {
   static async #read(text: Promise<string>, seed: bigint | undefined): Promise<Storyboards> {
     const storyboards = new Storyboards(await text, seed);
     if (storyboards.#header.version !== STORYBOARDS.version) throw new Error("it is of another version of steplog");
-    if ((await text).includes('"share-consumer"')) await loadShares();
+    if (storyboards.#header.hasShareConsumers) await loadShares();
     return storyboards;
   }
 

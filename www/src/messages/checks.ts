@@ -1,9 +1,10 @@
 // The text of "How this is checked".
 
-import type { Checks } from "../engine/index.js";
+import type { Violation, ViolationEvent } from "../engine/index.js";
 import type { Language } from "./language.js";
+import type { TextsByType } from "./marks.js";
 
-type Violation = Checks["violations"][number];
+type ViolationTexts = TextsByType<ViolationEvent, Violation>;
 
 const en = {
   heading: "How this is checked",
@@ -33,13 +34,13 @@ const en = {
 
   violations: "Violated guarantees",
   violation: {
-    "acknowledged-lost": ({ partition, node, quantities: { offset, records } }: Violation): string =>
+    "acknowledged-lost": ({ partition, node, offset, records }): string =>
       `${partition} lost ${records} acknowledged ${records === 1 ? "record at" : "records from"} offset ${offset} when broker ${node} became the leader.`,
-    "logs-differ": ({ partition, node, quantities: { offset } }: Violation): string =>
+    "logs-differ": ({ partition, node, offset }): string =>
       `At offset ${offset} of ${partition}, broker ${node} has a different record from the one that was committed.`,
-    "two-leaders": ({ partition, node, quantities: { leaderEpoch } }: Violation): string =>
+    "two-leaders": ({ partition, node, leaderEpoch }): string =>
       `Broker ${node} is a second leader of ${partition} in epoch ${leaderEpoch}.`,
-  },
+  } satisfies ViolationTexts,
   failures: "Programs that failed",
 
   commands: "Run it yourself",
@@ -76,11 +77,11 @@ const zh: typeof en = {
 
   violations: "被违反的保证",
   violation: {
-    "acknowledged-lost": ({ partition, node, quantities: { offset, records } }) =>
+    "acknowledged-lost": ({ partition, node, offset, records }) =>
       `Broker ${node} 成为 leader 后，${partition} 从位移 ${offset} 起丢失了 ${records} 条已确认的消息。`,
-    "logs-differ": ({ partition, node, quantities: { offset } }) =>
+    "logs-differ": ({ partition, node, offset }) =>
       `Broker ${node} 上 ${partition} 位移 ${offset} 的消息与已提交的不一致。`,
-    "two-leaders": ({ partition, node, quantities: { leaderEpoch } }) =>
+    "two-leaders": ({ partition, node, leaderEpoch }) =>
       `${partition} 在纪元 ${leaderEpoch} 出现了第二个 leader：broker ${node}。`,
   },
   failures: "运行失败的程序",

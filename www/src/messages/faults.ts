@@ -1,43 +1,18 @@
 // The texts of each fault, by verb. crate/src/view/fault.rs assigns its kinds, which determine its colour.
 
 import type { MarkFacts } from "../captions.js";
-import type { Verb } from "../engine/index.js";
+import type { FaultEvent, Verb } from "../engine/index.js";
 import type { Language } from "./language.js";
 import { durationOf } from "./marks.js";
 import type { Link } from "./why.js";
 
-/** The kinds of marks and links that come with a verb. */
-type FaultKind =
-  | "dying"
-  | "killed"
-  | "started"
-  | "continued"
-  | "shutting-down"
-  | "power-cut"
-  | "disk-lost"
-  | "link-cut"
-  | "link-mended"
-  | "log-dir-failed"
-  | "held"
-  | "cut-before"
-  | "cut-after"
-  | "sent-again"
-  | "cut"
-  | "paused"
-  | "shut-down";
-
-/** A text for each kind that is not a fault. */
-export type TextsByKind<Kind extends string, Facts> = {
-  [Key in Exclude<Kind, FaultKind>]: (facts: Facts) => string;
-} & { [Key in FaultKind]?: undefined };
-
 interface FaultMessages {
   /** A complete sentence. */
-  caption: (facts: MarkFacts) => string;
+  caption: (facts: MarkFacts & FaultEvent) => string;
   /** A few words for the sequence diagram. */
-  label: (facts: MarkFacts) => string;
+  label: (facts: MarkFacts & FaultEvent) => string;
   /** A clause that follows "because". Undefined for an action that ends a fault. */
-  why: ((link: Link) => string) | undefined;
+  why: ((link: Link & FaultEvent) => string) | undefined;
 }
 
 const peerZh = ({ peer }: MarkFacts): string => (peer ? ` ${peer} ` : "另一个节点");
@@ -224,14 +199,14 @@ export const faultMessages: Record<Verb, Record<Language, FaultMessages>> = {
   },
   error: {
     en: {
-      caption: (m) => `A request from ${m.who} fails with the injected error ${m.detail}, and has no effect.`,
-      label: (m) => `injected error: ${m.detail}`,
-      why: ({ detail }) => `the request failed with the injected error ${detail}`,
+      caption: (m) => `A request from ${m.who} fails with the injected error ${m.error}, and has no effect.`,
+      label: (m) => `injected error: ${m.error}`,
+      why: ({ error }) => `the request failed with the injected error ${error}`,
     },
     zh: {
-      caption: (m) => `${m.who} 的一个请求被注入错误 ${m.detail}，broker 不会执行它。`,
-      label: (m) => `注入错误：${m.detail}`,
-      why: ({ detail }) => `请求被注入错误 ${detail}`,
+      caption: (m) => `${m.who} 的一个请求被注入错误 ${m.error}，broker 不会执行它。`,
+      label: (m) => `注入错误：${m.error}`,
+      why: ({ error }) => `请求被注入错误 ${error}`,
     },
   },
 };

@@ -1,6 +1,6 @@
-// Phrases and parsers shared by the tables that describe events: captions, the sequence diagram, "why" and faults.
+// Phrases and types shared by the tables that describe events: captions, the sequence diagram, "why" and faults.
 
-import type { Quantities } from "../engine/index.js";
+import type { RecordSpan } from "../engine/index.js";
 import { duration } from "../format.js";
 import type { Language } from "./language.js";
 
@@ -13,43 +13,19 @@ export function durationOf(ms = 0): string {
   return duration(ms * 1e3);
 }
 
-/** The last offset that a truncation removed. */
-export function lastTruncated({ previousEndOffset = 0 }: Pick<Quantities, "previousEndOffset">): number {
-  return previousEndOffset - 1;
-}
+export const rangeOffsets = ({ first, last }: RecordSpan, language: Language): string => offsets[language](first, last);
 
-/** `TimeoutException: Expiring…` → `TimeoutException`. */
-export function exceptionName(detail: string): string {
-  return detail.replace(/:.*/s, "");
-}
+/** A text for each variant of an event, from its fields and a context. Those of faults are in faults.ts. */
+export type TextsByType<Event extends { type: string }, Context> = {
+  [Variant in Event as Exclude<Variant["type"], "fault">]: (facts: Context & Variant) => string;
+};
 
-/** `billing: Stable` → the group or transactional id, and its state. */
-export function parseState(detail: string): { id: string; state: string } {
-  const [, id = "", state = detail] = /^(.*): (.*)$/s.exec(detail) ?? [];
-  return { id, state };
+export function textOf<Event extends { type: string }, Context>(
+  texts: TextsByType<Event, Context>,
+  event: Event,
+  context: Context,
+): string {
+  // TypeScript cannot relate the type of an event to the parameter of its text.
+  const text = (texts as unknown as Record<string, (facts: Context & Event) => string>)[event.type];
+  return text?.({ ...context, ...event }) ?? "";
 }
-
-/** `c1 ← [orders-0, orders-1]`, or `onPartitionsRevoked [orders-0]` → the name, and the list. */
-export function parsePartitions(detail: string): { name: string; partitions: string } {
-  const [, name = detail, partitions = ""] = /^(.*?) (?:← )?\[(.*)\]$/s.exec(detail) ?? [];
-  return { name, partitions };
-}
-
-/** `orders-0 @3–5` → the partition and the range of offsets. */
-export function parseProcessed(detail: string): { partition: string; first: number; last: number } {
-  const [, partition = detail, first = "0", last = first] = /^(.*) @(\d+)(?:–(\d+))?$/s.exec(detail) ?? [];
-  return { partition, first: Number(first), last: Number(last) };
-}
-
-/** `w1 ← [orders-0 @3–5]` → the member of a share group, and the records as a phrase. */
-export function parseTransition(
-  detail: string,
-  language: Language,
-): { member: string; partition: string; range: string } {
-  const { name, partitions } = parsePartitions(detail);
-  const { partition, first, last } = parseProcessed(partitions);
-  return { member: name, partition, range: offsets[language](first, last) };
-}
-
-/** The text of a mark about records in a share group. `count` is their delivery count. */
-export type TransitionText = (member: string, records: string, count: number | undefined) => string;

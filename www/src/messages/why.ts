@@ -1,11 +1,10 @@
 // The text of a "why": a sentence for each reason, and a clause for each link of the chain below it.
 
-import type { Quantities, WhyReason, WhyStep } from "../engine/index.js";
-import type { TextsByKind } from "./faults.js";
+import type { LinkEvent, WhyReason, WhyStep } from "../engine/index.js";
 import type { Language } from "./language.js";
-import { durationOf } from "./marks.js";
+import { durationOf, type TextsByType } from "./marks.js";
 
-export interface Link extends Quantities, Pick<WhyStep, "kind" | "detail"> {
+export interface Link extends Pick<WhyStep, "kind"> {
   /** Of an append. */
   partition: string;
   /** The name of the lane, or of a real client's card. */
@@ -36,7 +35,7 @@ interface WhyMessages {
   later: string;
   /** The event of this fault precedes both the arrival and the cut. */
   cutScheduled: string;
-  link: TextsByKind<WhyStep["kind"], Link>;
+  link: TextsByType<LinkEvent, Link>;
   /** Replaces `link` for a real client, of which only the frames are known. */
   realLink: Partial<WhyMessages["link"]>;
 }
@@ -140,7 +139,7 @@ const en: WhyMessages = {
       link.offset === undefined
         ? `${link.who} reported ${recordEn(link)} as sent`
         : `${link.who} reported ${recordEn(link)} as acknowledged at offset ${link.offset}`,
-    failed: (link) => `${link.who} reported ${recordEn(link)} as failed${link.detail && `: ${link.detail}`}`,
+    failed: (link) => `${link.who} reported ${recordEn(link)} as failed${link.exception && `: ${link.exception}`}`,
     written: ({ who }) => `${who} wrote the request to its socket's send buffer`,
     "frame-sent": ({ who }) => `${who} sent the request`,
     "frame-delivered": (link) => `${frameEn(link)} reached ${link.who}`,
@@ -152,7 +151,7 @@ const en: WhyMessages = {
     timeout: ({ who, ms }) => `the batch expired in ${who} after ${durationOf(ms)}`,
     "waiting-for-metadata": ({ who }) => `${who} was waiting for the topic's metadata`,
     disconnected: ({ who }) => `the connection of ${who} was closed`,
-    "request-failed": ({ detail }) => `the request failed with ${detail}`,
+    "request-failed": ({ error }) => `the request failed with ${error}`,
     "isr-shrank": ({ who, replicas }) =>
       `the ISR shrank to ${replicas === 1 ? `${who} alone` : `${replicas} replicas`}`,
     "leader-moved": ({ who }) => `the controller moved the leadership away from ${who}`,
@@ -186,7 +185,7 @@ const en: WhyMessages = {
   realLink: {
     "send-called": (link) => `${link.who} put ${recordEn(link)} in a request`,
     failed: (link) =>
-      `${link.who} received no acknowledgement for ${recordEn(link)}${link.detail && `: ${link.detail}`}`,
+      `${link.who} received no acknowledgement for ${recordEn(link)}${link.exception && `: ${link.exception}`}`,
     ok: (link) =>
       link.offset === undefined
         ? `${link.who} sent ${recordEn(link)} with acks=0`
@@ -287,7 +286,7 @@ const zh: WhyMessages = {
     "send-called": (link) => `${link.who} 调用 send() 发送${recordZh(link)}`,
     ok: (link) =>
       `${link.who} 报告${recordZh(link)}发送成功${link.offset === undefined ? "" : `，位移 ${link.offset}`}`,
-    failed: (link) => `${link.who} 报告${recordZh(link)}发送失败${link.detail && `：${link.detail}`}`,
+    failed: (link) => `${link.who} 报告${recordZh(link)}发送失败${link.exception && `：${link.exception}`}`,
     written: ({ who }) => `${who} 把请求写入了 socket 发送缓冲区`,
     "frame-sent": ({ who }) => `${who} 发出了请求`,
     "frame-delivered": (link) => `${link.who} 收到了${frameZh(link)}`,
@@ -299,7 +298,7 @@ const zh: WhyMessages = {
     timeout: ({ who, ms }) => `${who} 的批次等待 ${durationOf(ms)} 后过期`,
     "waiting-for-metadata": ({ who }) => `${who} 在等待 topic 的元数据`,
     disconnected: ({ who }) => `${who} 的连接被关闭`,
-    "request-failed": ({ detail }) => `请求因 ${detail} 失败`,
+    "request-failed": ({ error }) => `请求因 ${error} 失败`,
     "isr-shrank": ({ who, replicas }) => `ISR 收缩到${replicas === 1 ? `只剩 ${who}` : ` ${replicas} 个副本`}`,
     "leader-moved": ({ who }) => `控制器把 leader 从 ${who} 切换到其他副本`,
     recovered: ({ who, logEndOffset, bytes }) =>
@@ -329,7 +328,7 @@ const zh: WhyMessages = {
   },
   realLink: {
     "send-called": (link) => `${link.who} 把${recordZh(link)}放入请求`,
-    failed: (link) => `${link.who} 没有收到${recordZh(link)}的确认${link.detail && `：${link.detail}`}`,
+    failed: (link) => `${link.who} 没有收到${recordZh(link)}的确认${link.exception && `：${link.exception}`}`,
     ok: (link) =>
       link.offset === undefined
         ? `${link.who} 以 acks=0 发出${recordZh(link)}`

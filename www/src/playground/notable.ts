@@ -22,6 +22,6 @@ const ROUTINE: ReadonlySet<MarkView["kind"]> = new Set([
 
 export function isNotable({ kind, background, lane }: MarkView, { lanes }: TimelineInfo): boolean {
   // No later event of a console tool would replace this caption.
-  const isToolWaiting = kind === "waiting-for-metadata" && /^terminal-\d$/.test(lanes[lane]?.name ?? "");
+  const isToolWaiting = kind === "waiting-for-metadata" && lanes[lane]?.isTerminal;
   return !background && !ROUTINE.has(kind) && !isToolWaiting;
 }

@@ -2,6 +2,7 @@
 
 import { openSession, type Checks } from "../engine/index.js";
 import { workUntil } from "../engine/scheduler.js";
+import { LocalizedError } from "../error-message.js";
 import { grouped, signed } from "../format.js";
 import type { Source } from "../lab/source.js";
 import { checksMessages } from "../messages/checks.js";
@@ -31,7 +32,8 @@ export class Facts {
       await workUntil(session, () => false);
       const { facts, failures } = session.checks();
       // The figures of a run that stopped early are not its results.
-      if (failures.length > 0) throw new Error(failures.join("\n"));
+      if (failures.length > 0)
+        throw new LocalizedError((language) => failures.map((texts) => texts[language]).join("\n"));
       return facts;
     } finally {
       session.free();
@@ -39,11 +41,11 @@ export class Facts {
   }
 }
 
-function figureText({ value, unit }: Fact, language: Language): string {
+function figureText({ value, unit, isList }: Fact, language: Language): string {
   const text = checksMessages[language];
   if (value === undefined) return "–";
   if (typeof value === "boolean") return value ? text.yes : text.no;
   if (typeof value === "number") return unit === "ms" ? grouped(value) : signed(value);
   // A list comes in brackets. Kafka's tools print replicas without.
-  return /^\[.*\]$/.test(value) ? value.slice(1, -1) || text.none : value;
+  return isList ? value.slice(1, -1) || text.none : value;
 }

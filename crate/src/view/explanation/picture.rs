@@ -1,7 +1,7 @@
 //! A scene as lines of text.
 
-use super::Language;
 use crate::experiment::CellText;
+use crate::message::Language;
 use crate::node::{RecordState, TopicPartition};
 use crate::view::scene::shares::ShareView;
 use crate::view::{

@@ -3,6 +3,7 @@
 use super::Explanation;
 use super::picture::picture;
 use crate::experiment::{Text, Variant};
+use crate::message::{Argument, Language, Message, message};
 use crate::view::SceneOptions;
 use crate::view::output::{ExitStatus, Output, escape_controls};
 
@@ -10,18 +11,11 @@ use crate::view::output::{ExitStatus, Output, escape_controls};
 const COLUMNS: usize = 12;
 const LIST_ITEMS: usize = 10;
 
-#[derive(Debug, Clone, Copy)]
-#[cfg_attr(not(target_arch = "wasm32"), derive(clap::ValueEnum))]
-pub(crate) enum Language {
-    En,
-    Zh,
-}
-
 impl Language {
     pub(in crate::view) fn of(self, text: &Text) -> &str {
         match self {
-            Language::En => &text.en,
-            Language::Zh => &text.zh,
+            Language::English => &text.en,
+            Language::Chinese => &text.zh,
         }
     }
 }
@@ -33,21 +27,21 @@ pub(crate) fn explain(name: &str, variants: &[Variant], language: Language) -> O
         let choices = variant.choices.iter().map(|(name, value)| format!(" --knob {name}={value}"));
         let heading = format!("{name}{}", choices.collect::<String>());
         stdout += &format!("== {heading}: {}\n\n", language.of(&variant.experiment.title));
-        let found = match Explanation::of(variant, &SceneOptions::new(COLUMNS, LIST_ITEMS)) {
+        let found = match Explanation::with_seed(variant, None, &SceneOptions::new(COLUMNS, LIST_ITEMS)) {
             Ok(explanation) => {
                 stdout += &steps(variant, &explanation, language);
-                explanation.problems
+                explanation.problem_messages
             }
-            Err(error) => vec![error.to_string()],
+            Err(error) => vec![error.to_message()],
         };
-        problems.extend(found.iter().map(|problem| format!("\n  {heading}: {problem}")));
+        problems.extend(found.iter().map(|problem| Message::verbatim(&heading).with_detail(problem)));
     }
     let stdout = escape_controls(&stdout);
-    let error = match problems.len() {
-        0 => return Output { stdout, stderr: String::new(), status: ExitStatus::Success },
-        1 => format!("1 problem{}", problems.concat()),
-        count => format!("{count} problems{}", problems.concat()),
-    };
+    if problems.is_empty() {
+        return Output { stdout, stderr: String::new(), status: ExitStatus::Success };
+    }
+    problems.insert(0, message!("explain-problems", count = problems.len()));
+    let error = Message::joined(problems, "\n  ").text(language);
     Output { stdout, ..Output::error(ExitStatus::Failed, &error) }
 }
 

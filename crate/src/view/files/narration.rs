@@ -4,6 +4,7 @@ use super::segment::visit_records;
 use super::{Directory, File, FileKind, entries, replica};
 use crate::experiment::FilesFocus;
 use crate::log::log_directory_name;
+use crate::message::{Message, message};
 use crate::node::TopicPartition;
 use crate::script::expression::{Argument, FileObservation, Value};
 use crate::view::observer::Observer;
@@ -89,19 +90,20 @@ fn flushed_offset(directory: &Directory) -> Option<i64> {
 }
 
 /// Checks that what a step's `files` names exists at the step's event.
-pub(in crate::view) fn check(observer: &Observer<'_>, focus: &FilesFocus) -> Result<(), String> {
-    let directory = directory(observer, &focus.partition, focus.broker).ok_or("the broker has no such partition")?;
+pub(in crate::view) fn check(observer: &Observer<'_>, focus: &FilesFocus) -> Result<(), Message> {
+    let directory =
+        directory(observer, &focus.partition, focus.broker).ok_or_else(|| message!("narration-no-partition"))?;
     let mut part = None;
     if let Some(name) = &focus.file {
-        part = Some(directory.part(name, 0).ok_or_else(|| format!("there is no file `{name}`"))?);
+        part = Some(directory.part(name, 0).ok_or_else(|| message!("narration-no-file", name))?);
     }
     if let Some(offset) = focus.batch {
-        let lookup = directory.find_offset(offset).ok_or_else(|| format!("no batch holds offset {offset}"))?;
+        let lookup = directory.find_offset(offset).ok_or_else(|| message!("narration-no-batch", offset))?;
         part = directory.part(&lookup.segment, lookup.found.position);
     }
     match &focus.field {
         Some(name) if !part.iter().flat_map(|part| &part.fields).any(|field| field.name == *name) => {
-            Err(format!("there is no field `{name}`"))
+            Err(message!("narration-no-field", name))
         }
         _ => Ok(()),
     }

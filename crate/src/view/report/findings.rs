@@ -2,12 +2,13 @@
 //! without a value, and programs that lack a `flush` or a `wait for`.
 
 use crate::experiment::{ClientKind, Experiment, Fault, FaultKind, Report, Variant, When};
+use crate::message::{Message, message};
 use crate::node::{AdminCommand, Duration};
 use crate::runner::Unfinished;
 use crate::script::Measures;
 use crate::script::expression::{Expr, Ids, Value};
 use crate::script::program::{Program, StatementKind};
-use crate::script::syntax::excerpt;
+use crate::spelling::excerpt;
 
 /// Why a run stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,9 +27,9 @@ pub struct Run<'a> {
     pub measures: &'a Measures,
     pub ending: Ending,
     /// Why the run failed, other than by a fact.
-    pub errors: Vec<String>,
+    pub errors: Vec<Message>,
     /// They do not change the exit status.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Message>,
 }
 
 impl<'a> Run<'a> {
@@ -36,33 +37,27 @@ impl<'a> Run<'a> {
         variant: &'a Variant,
         report: Report,
         measures: &'a Measures,
+        failure_messages: &[Message],
         ending: Ending,
         unfinished: &[Unfinished],
     ) -> Run<'a> {
         let experiment = &variant.experiment;
         let mut report = variant.report(report, measures);
-        let failures = measures.failures.iter().map(|failure| {
-            format!(
-                "client {} failed{}: {}",
-                failure.client,
-                at_line(experiment, &failure.client, failure.line),
-                failure.what
-            )
+        let failures = measures.failures.iter().zip(failure_messages).map(|(failure, reason)| {
+            let place = at_line(experiment, &failure.client, failure.line);
+            message!("report-client-failed", client = failure.client, place, reason)
         });
-        let (mut errors, mut warnings): (Vec<String>, Vec<String>) = (failures.collect(), Vec::new());
+        let (mut errors, mut warnings): (Vec<Message>, Vec<Message>) = (failures.collect(), Vec::new());
         let late_starts = unfinished.iter().filter_map(|unfinished| starts_at_latest(experiment, &unfinished.client));
         let unfinished = unfinished.iter().map(|Unfinished { client, line }| {
-            format!("client {client} did not finish: it is still{}", at_line(experiment, client, Some(*line)))
+            message!("report-client-unfinished", client, place = at_line(experiment, client, Some(*line)))
         });
         match ending {
             Ending::Ended => {}
             Ending::Stopped => warnings.extend(unfinished),
             Ending::TimedOut(limit) => {
-                errors.push(format!(
-                    "the run was cut off at the time limit of {}; if it needs longer, raise the limit, e.g. --time-limit {}s",
-                    seconds(limit),
-                    limit.as_ms().div_ceil(1000).max(1).saturating_mul(6)
-                ));
+                let longer = limit.as_ms().div_ceil(1000).max(1).saturating_mul(6);
+                errors.push(message!("report-time-limit", limit = seconds(limit), longer));
                 errors.extend(unfinished);
                 warnings.extend(late_starts);
             }
@@ -71,7 +66,9 @@ impl<'a> Run<'a> {
             let missed =
                 experiment.faults.iter().enumerate().filter(|(index, _)| !measures.fault_at.contains_key(index));
             let why = |fault| why_not_begun(fault, report.elapsed);
-            warnings.extend(missed.map(|(index, fault)| format!("fault {} never began: {}", index + 1, why(fault))));
+            warnings.extend(
+                missed.map(|(index, fault)| message!("report-fault-missed", number = index + 1, why = why(fault))),
+            );
         }
         if ending == Ending::Ended && errors.is_empty() {
             for program in &experiment.programs {
@@ -82,29 +79,24 @@ impl<'a> Run<'a> {
             for (fact, judged) in facts.filter(|(fact, _)| !variant.unjudged.contains(&fact.name)) {
                 let omits_sends = fact.omits_sends(experiment);
                 if omits_sends {
-                    warnings.push(format!(
-                        "fact `{}` leaves out the sends of `repeat forever`; to measure them, give the loop a count \
-                         or an `until`",
-                        fact.name
-                    ));
+                    warnings.push(message!("report-fact-omits-sends", name = fact.name));
                 }
                 if judged.value.is_some() {
                     continue;
                 }
                 let why = match measures.ambiguous_send(&fact.is) {
-                    Some(sent) => format!(
-                        "several sends to {} have the value {:?}, and their records cannot be told apart; use distinct \
-                         values, e.g. v{{i}}",
-                        sent.topic,
-                        excerpt(&sent.value)
+                    Some(sent) => message!(
+                        "report-ambiguous-sends",
+                        topic = sent.topic,
+                        value = format!("{:?}", excerpt(&sent.value))
                     ),
                     None if measures.drained.is_none() && fact.is.needs_drain() => {
-                        "it needs the log's records; add a consumer whose program calls drain(TOPIC)".to_string()
+                        message!("report-needs-drain")
                     }
-                    None if omits_sends && measures.sends.is_empty() => "no send was measured".to_string(),
-                    None => "it uses something that did not happen, such as the first of an empty list".to_string(),
+                    None if omits_sends && measures.sends.is_empty() => message!("report-no-sends"),
+                    None => message!("report-did-not-happen"),
                 };
-                warnings.push(format!("fact `{}` has no value: {why}", fact.name));
+                warnings.push(message!("report-fact-no-value", name = fact.name, why));
             }
         }
         report.ok &= errors.is_empty();
@@ -113,16 +105,16 @@ impl<'a> Run<'a> {
 }
 
 /// ` at line 2 of its program (`wait 5 s`)`, or nothing.
-fn at_line(experiment: &Experiment, client: &str, line: Option<u32>) -> String {
+fn at_line(experiment: &Experiment, client: &str, line: Option<u32>) -> Message {
     let text = |line: u32| experiment.program_of(client)?.lines.get(line as usize);
     match line.and_then(|line| Some((line, text(line)?))) {
-        Some((line, text)) => format!(" at line {} of its program (`{}`)", line + 1, excerpt(text.trim())),
-        None => String::new(),
+        Some((line, text)) => message!("report-at-line", line = line + 1, text = excerpt(text.trim())),
+        None => Message::verbatim(""),
     }
 }
 
 /// A share consumer whose group skips the existing records, because no program changes that default.
-fn starts_at_latest(experiment: &Experiment, client: &str) -> Option<String> {
+fn starts_at_latest(experiment: &Experiment, client: &str) -> Option<Message> {
     const KEY: &str = "share.auto.offset.reset";
     let client = experiment.client(client).filter(|client| client.kind == ClientKind::ShareConsumer)?;
     let group = client.config.get("group.id")?;
@@ -130,17 +122,11 @@ fn starts_at_latest(experiment: &Experiment, client: &str) -> Option<String> {
         StatementKind::Admin(AdminCommand::AlterConfigs { changes, .. }) => changes.iter().any(|(key, _)| key == KEY),
         _ => false,
     });
-    (!is_set).then(|| {
-        format!(
-            "client {} gets no record from before its group's first fetch; for those, run \
-             `alter_config(group {group}, {KEY}=earliest)` in an admin client",
-            client.name
-        )
-    })
+    (!is_set).then(|| message!("report-starts-at-latest", client = client.name, group))
 }
 
 /// A program that ends without waiting for its last sends, if some of them never completed.
-fn missing_flush(program: &Program, measures: &Measures) -> Option<String> {
+fn missing_flush(program: &Program, measures: &Measures) -> Option<Message> {
     let mut statements = program.steps.iter().map(|step| &step.what);
     let last = statements.rfind(|what| !matches!(what, StatementKind::End { .. } | StatementKind::Print(_)))?;
     if !matches!(last, StatementKind::Send(send) if !send.awaited) || statements.any(StatementKind::is_endless) {
@@ -149,18 +135,11 @@ fn missing_flush(program: &Program, measures: &Measures) -> Option<String> {
     let client = program.used_producer().unwrap_or(&program.client);
     let sends = || measures.sends.iter().filter(|sent| *sent.client == *client || *sent.client == *program.client);
     let pending = sends().filter(|sent| sent.outcome.is_none()).count();
-    (pending > 0).then(|| {
-        format!(
-            "client {} still had {pending} of {} sends pending when the run ended, which are neither `ok` nor \
-             `failed`; end its program with `flush`",
-            program.client,
-            sends().count()
-        )
-    })
+    (pending > 0).then(|| message!("report-missing-flush", client = program.client, pending, total = sends().count()))
 }
 
 /// A `drain` that waits for no other program, if it missed an acknowledged send.
-fn early_drain(program: &Program, measures: &Measures) -> Option<String> {
+fn early_drain(program: &Program, measures: &Measures) -> Option<Message> {
     let waits = |what: &StatementKind| matches!(what, StatementKind::WaitFor { .. } | StatementKind::WaitUntil(_));
     let mut before_waiting = program.steps.iter().take_while(|step| !waits(&step.what));
     before_waiting.find_map(|step| {
@@ -168,27 +147,19 @@ fn early_drain(program: &Program, measures: &Measures) -> Option<String> {
         let Value::List(lost) = Expr::Ids(Ids::Lost).value(measures)? else { return None };
         let mut lost = lost.into_iter().filter_map(|id| measures.sends.get(usize::try_from(id).ok()?));
         let sender = &lost.find(|sent| *sent.topic == **topic && *sent.client != *program.client)?.client;
-        Some(format!(
-            "client {} drains {topic} without waiting for client {sender}, so records that arrive later count as \
-             `lost`; add `wait for {sender}` before `drain`",
-            program.client
-        ))
+        Some(message!("report-early-drain", client = program.client, topic, sender))
     })
 }
 
-fn why_not_begun(fault: &Fault, elapsed: Duration) -> String {
+fn why_not_begun(fault: &Fault, elapsed: Duration) -> Message {
     match (&fault.begins, &fault.what) {
         (When::At(at), _) if *at >= elapsed => {
-            format!(
-                "it is due at {}, but the run ended at {}; add a `wait` to a program",
-                seconds(*at),
-                seconds(elapsed)
-            )
+            message!("report-fault-too-late", due = seconds(*at), end = seconds(elapsed))
         }
-        (_, FaultKind::Frame(_)) => "no frame matched it".to_string(),
-        (When::At(_), _) => "its `node` did not name a node of the cluster".to_string(),
+        (_, FaultKind::Frame(_)) => message!("report-fault-no-frame"),
+        (When::At(_), _) => message!("report-fault-no-node"),
         (When::Once(_), _) => {
-            "its `when` was not true before the programs finished, or its `node` had no value".to_string()
+            message!("report-fault-never-true")
         }
     }
 }

@@ -18,8 +18,8 @@ struct JsonReport<'a> {
     trace_hash: String,
     elapsed_virtual_ms: u64,
     facts: Vec<JsonFact<'a>>,
-    errors: &'a [String],
-    warnings: &'a [String],
+    errors: Vec<String>,
+    warnings: Vec<String>,
 }
 
 #[derive(Serialize)]
@@ -65,8 +65,8 @@ pub(super) fn json(run: &Run<'_>) -> String {
         trace_hash: trace_hash(report),
         elapsed_virtual_ms: report.elapsed.as_ms(),
         facts: report.facts.iter().map(fact).collect(),
-        errors,
-        warnings,
+        errors: errors.iter().map(ToString::to_string).collect(),
+        warnings: warnings.iter().map(ToString::to_string).collect(),
     };
     // serde_json fails only on a map whose keys are not strings.
     serde_json::to_string(&document).unwrap_or_default() + "\n"

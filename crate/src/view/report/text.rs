@@ -4,6 +4,7 @@ use super::Conclusion;
 use super::findings::{Ending, Run, seconds};
 use super::trace_hash;
 use crate::experiment::{Expected, Experiment, Fact, FactKind, Judged, RunMode};
+use crate::message::{Language, message};
 use crate::ordered::BTreeMap;
 use crate::script::Measures;
 use crate::script::expression::{Expr, Value};
@@ -69,7 +70,7 @@ pub fn text(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
         if !section.is_empty() {
             text += &format!(
                 "\n{heading}\n{}",
-                lines(section, full).lines().map(|line| format!("  {line}\n")).collect::<String>()
+                lines(section, full, Language::English).lines().map(|line| format!("  {line}\n")).collect::<String>()
             );
         }
     }
@@ -77,10 +78,10 @@ pub fn text(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
 }
 
 /// The lines, each with a line break; of many, only the first and the last.
-pub fn lines(mut lines: Vec<String>, full: bool) -> String {
+pub fn lines(mut lines: Vec<String>, full: bool, language: Language) -> String {
     if !full && lines.len() > LINES_MAX + 1 {
         let hidden = LINES_MAX - 2..lines.len() - 2;
-        let note = format!("… {} more lines (--full shows them)", hidden.len());
+        let note = message!("report-more-lines", count = hidden.len()).text(language);
         lines.splice(hidden, [note]);
     }
     lines.iter().map(|line| format!("{line}\n")).collect()

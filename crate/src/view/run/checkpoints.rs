@@ -4,6 +4,7 @@
 //! Sizes are estimated from the events and the disks, so that every build discards and stops at the same event.
 
 use super::Run;
+use crate::message::{Message, message};
 use crate::sim::Event;
 use crate::view::observer::history::History;
 use crate::view::story::{StoryBuilder, StoryCheckpoint};
@@ -195,15 +196,14 @@ impl Run {
     }
 }
 
-fn exceeded_limit(files: usize, disk_bytes: u64, pending_sends: usize) -> Option<String> {
-    let (excess, remedy) = if disk_bytes > DISK_BYTES_MAX {
-        (format!("the brokers' logs exceed {} MB", DISK_BYTES_MAX >> 20), "lower retention.bytes or delete a topic")
+fn exceeded_limit(files: usize, disk_bytes: u64, pending_sends: usize) -> Option<Message> {
+    if disk_bytes > DISK_BYTES_MAX {
+        Some(message!("run-logs-too-large", megabytes = DISK_BYTES_MAX >> 20))
     } else if files > FILES_MAX {
-        (format!("the brokers have more than {FILES_MAX} files"), "use fewer partitions or larger segments")
+        Some(message!("run-too-many-files", limit = FILES_MAX))
     } else if pending_sends > PENDING_SENDS_MAX {
-        (format!("more than {PENDING_SENDS_MAX} sends are waiting for a response"), "send fewer records")
+        Some(message!("run-too-many-sends", limit = PENDING_SENDS_MAX))
     } else {
-        return None;
-    };
-    Some(format!("The simulation stopped because {excess}. To continue, {remedy}, or start a new playground."))
+        None
+    }
 }

@@ -9,7 +9,7 @@ use crate::disk::read_file;
 use crate::log::{LOG_SUFFIX, log_directory_name, segment_file};
 use crate::sim::{Events, ProcessId};
 use crate::view::story::sent_bytes;
-use crate::view::{FrameRow, FrameSource, Inspected, WhyLink, inspect, why};
+use crate::view::{FrameRow, FrameSource, Inspected, inspect, why};
 
 /// A frame with its size prefix.
 pub(super) fn frame_bytes(frame: &FrameRow, events: &dyn Events) -> Option<Bytes> {
@@ -57,7 +57,7 @@ impl Run {
     }
 
     /// The causes of a record's state at the position.
-    pub fn why(&self, record: usize) -> Vec<WhyLink> {
+    pub fn why(&self, record: usize) -> Vec<why::Link> {
         why::explain(self, &why::WhyQuery { record: Some(record), ..Default::default() }).links
     }
 

@@ -24,13 +24,12 @@ use self::samples::Samples;
 use super::action::TimePosition;
 use super::observer::history::History;
 use super::story::{StepKind, Story, StoryBuilder, since};
-use super::{Snapshot, Unplayable};
+use super::{RunError, Snapshot};
 use crate::experiment::Experiment;
 use crate::lab::{Lab, RUN_MAX};
+use crate::message::{Message, message};
 use crate::node::Instant;
 use crate::ordered::BTreeMap;
-use crate::runner::Unfinished;
-use crate::script::Failure;
 use crate::sim::{Event, ReplayDiverged, Replayable};
 
 /// One year. It keeps arithmetic on instants from overflowing.
@@ -44,8 +43,8 @@ pub(crate) struct WarmUp {
 
 impl WarmUp {
     /// `seed` replaces the experiment's own.
-    pub fn new(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<WarmUp, Unplayable> {
-        Ok(WarmUp::of(Lab::new(experiment, seed).map_err(Unplayable::Config)?))
+    pub fn new(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<WarmUp, RunError> {
+        Ok(WarmUp::of(Lab::create(experiment, seed).map_err(RunError::Config)?))
     }
 
     /// The lab has had no event yet.
@@ -59,7 +58,7 @@ impl WarmUp {
     }
 
     /// Simulates up to t = 0.
-    pub fn finish(mut self) -> Result<Run, Unplayable> {
+    pub fn finish(mut self) -> Result<Run, RunError> {
         loop {
             if let Some(run) = self.advance()? {
                 return Ok(run);
@@ -68,8 +67,8 @@ impl WarmUp {
     }
 
     /// Simulates one event. At t = 0 it returns the run, and must not be called again.
-    pub fn advance(&mut self) -> Result<Option<Run>, Unplayable> {
-        if self.lab.step_warm_up(&mut self.events).map_err(Unplayable::Cold)? {
+    pub fn advance(&mut self) -> Result<Option<Run>, RunError> {
+        if self.lab.step_warm_up(&mut self.events).map_err(RunError::WarmUp)? {
             return Ok(None);
         }
         let lab = &self.lab;
@@ -120,7 +119,7 @@ pub(crate) struct Run {
     /// Whether the run has reached its end or its horizon.
     is_computed: bool,
     /// Why a live run cannot continue.
-    limit: Option<String>,
+    limit: Option<Message>,
 }
 
 impl Run {
@@ -181,20 +180,20 @@ impl Run {
         self.is_computed && !self.is_live()
     }
 
-    /// The programs that have failed so far, or that the time limit has cut off.
-    pub(in crate::view) fn failures(&self) -> Vec<Failure> {
+    /// The clients whose programs have failed so far or were cut off at the time limit, each with the reason.
+    pub(in crate::view) fn failures(&self) -> Vec<(String, Message)> {
         let programs = self.frontier().programs();
         if programs.ended() || !self.has_ended() {
-            return programs.measures().failures.clone();
+            let clients = programs.measures().failures.iter().map(|failure| failure.client.clone());
+            return clients.zip(programs.failure_messages().iter().cloned()).collect();
         }
-        let what = format!("it did not finish within the time limit of {} s", RUN_MAX.as_ms() / 1000);
-        let cut_off = |Unfinished { client, line }| Failure { client, line: Some(line), what: what.clone() };
-        programs.unfinished().into_iter().map(cut_off).collect()
+        let reason = message!("run-program-cut-off", seconds = RUN_MAX.as_ms() / 1000);
+        programs.unfinished().into_iter().map(|program| (program.client, reason.clone())).collect()
     }
 
     /// Why a live run has stopped before its horizon.
-    pub fn limit(&self) -> Option<&str> {
-        self.limit.as_deref()
+    pub fn limit(&self) -> Option<&Message> {
+        self.limit.as_ref()
     }
 
     pub fn story(&self) -> &Story {

@@ -2,15 +2,17 @@
 
 use serde::Serialize;
 
+use super::error::LocalizedError;
 use super::journal::Journal;
 use super::replay::Replay;
 use super::{Session, SessionError};
 use crate::experiment::ControlError;
 use crate::lab::Setting;
+use crate::message::message;
 use crate::ordered::BTreeMap;
 use crate::view::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, UserAction};
 use crate::view::run::{Intervention, Placement};
-use crate::view::{Outcome, Unplayable};
+use crate::view::{Outcome, RunError};
 
 /// Beyond this the oldest branch is discarded, except for the first, the previous and the newest scripted one.
 const BRANCHES_MAX: usize = 20;
@@ -42,24 +44,25 @@ pub struct BranchInfo {
 /// Whether one more action can be taken at `us`.
 pub(super) fn check_limits(earlier_actions: usize, us: i64) -> Result<(), ControlError> {
     if earlier_actions >= JOURNAL_MAX {
-        return Err(format!("a scenario is limited to {JOURNAL_MAX} actions: undo some, or start again").into());
+        return Err(message!("session-too-many-actions", limit = JOURNAL_MAX).into());
     }
     if us > ACTION_US_MAX {
         let hours = ACTION_US_MAX / 3_600_000_000;
-        return Err(format!("actions are limited to the first {hours} hours of a run: rewind, or start again").into());
+        return Err(message!("session-action-too-late", hours).into());
     }
     Ok(())
 }
 
 impl Session {
     /// Replaces the journal's timed actions with those that the replay could take.
-    pub(super) fn settle_journal(&mut self, taken: Vec<Entry>) -> Result<(), SessionError> {
+    pub(super) fn settle_journal(&mut self, taken: Vec<Entry>) -> Result<(), LocalizedError> {
         self.unapplied.drain(..taken.len().min(self.unapplied.len()));
         let journal = &mut self.branches[self.current].journal;
         let was_scripted = journal.is_scripted();
         journal.timed = taken.into_iter().map(Placement::Named).collect();
         if self.link_error.is_none() {
-            self.link_error = self.unapplied.first().map(|text| self.rejection_reason(text));
+            let reason = self.unapplied.first().map(|text| self.rejection_reason(text));
+            self.link_error = reason.map(|reason| (reason.clone(), reason.to_string()));
         }
         let journal = self.journal();
         if journal.is_scripted() && !was_scripted {
@@ -88,7 +91,7 @@ impl Session {
     /// A knob or a setting reruns the experiment without the actions taken during the run, and moves to t = 0. The other
     /// actions discard those taken after the position, and move to just after their own event, or in a live run past the
     /// events of their instant.
-    pub fn apply(&mut self, action: UserAction) -> Result<(), SessionError> {
+    pub(crate) fn take_action(&mut self, action: UserAction) -> Result<(), LocalizedError> {
         self.check_not_recorded()?;
         if !matches!(action, UserAction::Knob { .. } | UserAction::Setting { .. }) {
             check_limits(self.journal().timed.len(), self.run()?.at())?;
@@ -102,7 +105,7 @@ impl Session {
             }
             UserAction::Reconfigure { client, key, value } => {
                 let setting = Setting { client, key, value };
-                self.run()?.lab().check(&setting).map_err(Unplayable::Config)?;
+                self.run()?.lab().check_setting(&setting).map_err(RunError::Config)?;
                 Intervention::Reconfigure(setting)
             }
             UserAction::FrameFault { frame, fault, span_us } => {
@@ -110,9 +113,9 @@ impl Session {
                 let run = self.run_mut()?;
                 let write = run.frame_named(&frame).filter(|write| run.at_event(write.ordinal) >= 0);
                 let (write, ordinal) = (write.ok_or(SessionError::UnknownFrame(frame.clone()))?, run.ordinal());
-                if !run.seek_in_flight(write)? {
-                    run.seek_ordinal(ordinal)?;
-                    return Err(SessionError::UnknownFrame(frame));
+                if !run.seek_in_flight(write).map_err(RunError::Diverged)? {
+                    run.seek_ordinal(ordinal).map_err(RunError::Diverged)?;
+                    return Err(SessionError::UnknownFrame(frame).into());
                 }
                 Intervention::FrameFault(write, action)
             }
@@ -160,7 +163,7 @@ impl Session {
 
     /// Removes the last action at or before the position, and moves to where it was taken. If later actions depend on it,
     /// their branch is kept. False if there is none.
-    pub fn undo(&mut self) -> Result<bool, SessionError> {
+    pub(crate) fn undo_action(&mut self) -> Result<bool, LocalizedError> {
         let mut journal = self.journal().clone();
         let Some(index) = self.run()?.actions_taken().min(journal.timed.len()).checked_sub(1) else {
             journal.timed.clear();
@@ -188,7 +191,7 @@ impl Session {
     }
 
     /// Starts to replay a journal, as the current branch.
-    pub(super) fn show(&mut self, journal: Journal) -> Result<(), SessionError> {
+    pub(super) fn show(&mut self, journal: Journal) -> Result<(), LocalizedError> {
         self.check_not_recorded()?;
         self.replay = Replay::new(&self.lesson, &journal, self.seed)?;
         self.enter(journal);

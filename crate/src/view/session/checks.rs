@@ -4,9 +4,10 @@ use serde::Serialize;
 
 use super::{Session, SessionError};
 use crate::experiment::{Expected, Fact, FactKind, Judged, RunMode, Text};
+use crate::message::Message;
 use crate::script::expression::Value;
 use crate::sim::{self, InvariantViolation};
-use crate::view::quantity::{Quantities, Quantity};
+use crate::view::released::Numbers;
 use crate::view::run::Run;
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -18,7 +19,11 @@ pub struct Checks {
     /// In the events computed so far; likewise `failures`.
     pub violations: Vec<Violation>,
     /// The programs that could not continue, or did not finish in time.
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub failures: Vec<String>,
+    #[serde(rename = "failures")]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    failure_messages: Vec<Message>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -33,8 +38,17 @@ pub struct FactView {
     /// At the end of the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value: Option<FactValue>,
+    /// Whether the value is a list, which is written in brackets.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    is_list: bool,
     pub unit: FactUnit,
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub expected: String,
+    #[serde(rename = "expected")]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    expected_value: FactValue,
     /// A published figure.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub book: Option<FactValue>,
@@ -73,6 +87,7 @@ pub enum FactUnit {
 pub struct Violation {
     pub event: u64,
     pub us: i64,
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub kind: ViolationKind,
     pub partition: String,
     /// See [`ViolationKind`]; likewise `b` and `node`. −1 if unused.
@@ -80,7 +95,10 @@ pub struct Violation {
     pub a: i64,
     #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub b: i64,
-    quantities: Quantities,
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
+    quantities: Numbers,
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    what: ViolationEvent,
     pub node: i32,
 }
 
@@ -95,6 +113,15 @@ pub enum ViolationKind {
     LogsDiffer,
     /// a: the leader epoch, node: the second leader.
     TwoLeaders,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(tag = "type", rename_all = "kebab-case", rename_all_fields = "camelCase")]
+pub(crate) enum ViolationEvent {
+    AcknowledgedLost { offset: i64, records: i64 },
+    LogsDiffer { offset: i64 },
+    TwoLeaders { leader_epoch: i32 },
 }
 
 impl From<Value> for FactValue {
@@ -116,10 +143,13 @@ impl Session {
         let is_judged = has_ended && failures.is_empty() && self.journal().is_scripted();
         let report = self.variant().report(lab.report(RunMode::Page, is_judged), measures);
         let facts = lab.experiment().facts.iter().zip(report.facts);
+        let failure_messages: Vec<Message> =
+            failures.iter().map(|(client, reason)| Message::verbatim(client).with_detail(reason)).collect();
         Ok(Checks {
             facts: facts.map(|(fact, judged)| fact_view(fact, judged, has_ended)).collect(),
             violations: run.story().violations().map(|(us, broken)| violation(run, us, broken)).collect(),
-            failures: failures.iter().map(|failure| format!("{}: {}", failure.client, failure.what)).collect(),
+            failures: failure_messages.iter().map(Message::to_string).collect(),
+            failure_messages,
         })
     }
 }
@@ -129,6 +159,7 @@ fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
         name: judged.name,
         text: fact.text.clone(),
         kind: fact.kind.name(),
+        is_list: matches!(judged.value, Some(Value::List(_) | Value::Texts(_))),
         value: judged.value.filter(|_| has_ended).map(FactValue::from),
         unit: match (&fact.expected, fact.kind) {
             (Expected::Value(value), _) if !matches!(value, Value::Int(_)) => FactUnit::Text,
@@ -136,6 +167,12 @@ fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
             _ => FactUnit::Count,
         },
         expected: fact.expected.to_string(),
+        expected_value: match fact.expected {
+            // A JavaScript number cannot hold a larger one.
+            Expected::Value(Value::Int(int)) if int.unsigned_abs() < 1 << 53 => FactValue::Number(int),
+            Expected::Value(Value::Bool(bool)) => FactValue::Bool(bool),
+            _ => FactValue::Text(fact.expected.to_string()),
+        },
         book: judged.book.map(FactValue::from),
         holds: judged.holds,
         source: format!("{}#{}", fact.source.file, fact.source.pointer),
@@ -143,28 +180,25 @@ fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
 }
 
 fn violation(run: &Run, us: i64, broken: &InvariantViolation) -> Violation {
-    let (kind, a, b, process) = match broken.how {
+    let (what, process) = match broken.how {
         sim::Violation::AcknowledgedLost { offset, records, leader, .. } => {
-            (ViolationKind::AcknowledgedLost, offset, i64::from(records), leader)
+            (ViolationEvent::AcknowledgedLost { offset, records: records.into() }, leader)
         }
-        sim::Violation::LogsDiffer { offset, node } => (ViolationKind::LogsDiffer, offset, -1, node),
+        sim::Violation::LogsDiffer { offset, node } => (ViolationEvent::LogsDiffer { offset }, node),
         sim::Violation::TwoLeaders { leader_epoch, second, .. } => {
-            (ViolationKind::TwoLeaders, leader_epoch.into(), -1, second)
+            (ViolationEvent::TwoLeaders { leader_epoch }, second)
         }
     };
-    let names: &[Quantity] = match kind {
-        ViolationKind::AcknowledgedLost => &[Quantity::Offset, Quantity::Records],
-        ViolationKind::LogsDiffer => &[Quantity::Offset],
-        ViolationKind::TwoLeaders => &[Quantity::LeaderEpoch],
-    };
+    let (kind, quantities) = what.released();
     Violation {
         event: broken.event.ordinal,
         us,
         kind,
         partition: format!("{}-{}", broken.partition.topic, broken.partition.partition),
-        a,
-        b,
-        quantities: Quantities::new(names, a, b),
+        a: quantities.a(),
+        b: quantities.b(),
+        quantities,
+        what,
         node: run.frontier().servers().iter().find(|(_, of)| **of == process).map_or(-1, |(id, _)| *id),
     }
 }

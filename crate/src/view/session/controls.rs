@@ -3,12 +3,13 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
-use crate::console::TerminalView;
+use crate::console::{Reassignments, TerminalView};
 use crate::experiment::{
     Acknowledgement, Client, ClientCommand, ClientKind, Control, NodeCommand, Role, ServerNode, Stream,
     TransactionControl,
 };
 use crate::lab::{Lab, TopicSummary};
+use crate::message::Message;
 use crate::view::UserAction;
 use crate::view::story::since;
 
@@ -21,7 +22,11 @@ pub struct JournalEntry {
     pub action: UserAction,
     /// Why the cluster or the client refused it later.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub error: Option<String>,
+    #[serde(rename = "error", skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    error_message: Option<Message>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -84,7 +89,7 @@ impl Session {
         let entries = own.chain(of_host).map(|(us, action)| {
             let number = matches!(action, UserAction::Control(_)).then(|| controls.next()).flatten();
             let error = number.and_then(|number| programs?.action_error(number));
-            JournalEntry { us, action, error: error.map(str::to_owned) }
+            JournalEntry { us, action, error: error.map(Message::to_string), error_message: error.cloned() }
         });
         entries.collect()
     }
@@ -92,10 +97,10 @@ impl Session {
     /// The nodes, clients and topics at the position, with the commands that apply to each.
     pub fn controls(&self) -> Result<Controls, SessionError> {
         let lab = self.run()?.lab();
-        let experiment = lab.experiment();
+        let (experiment, reassignments) = (lab.experiment(), lab.reassignments());
         let clients = experiment.clients.iter().enumerate();
         Ok(Controls {
-            nodes: experiment.cluster.nodes.iter().map(|node| node_controls(lab, node)).collect(),
+            nodes: experiment.cluster.nodes.iter().map(|node| node_controls(lab, node, &reassignments)).collect(),
             clients: clients.filter_map(|(index, client)| client_controls(lab, index, client)).collect(),
             topics: lab.topics(),
         })
@@ -114,7 +119,7 @@ impl Session {
     }
 }
 
-fn node_controls(lab: &Lab, node: &ServerNode) -> NodeControls {
+fn node_controls(lab: &Lab, node: &ServerNode, reassignments: &Reassignments<'_>) -> NodeControls {
     let commands = NodeCommand::ALL.iter().copied();
     NodeControls {
         id: node.id,
@@ -122,7 +127,7 @@ fn node_controls(lab: &Lab, node: &ServerNode) -> NodeControls {
         controller: node.roles.contains(&Role::Controller),
         commands: commands.filter(|command| lab.check_node_command(node.id, *command).is_ok()).collect(),
         config: node.config.clone().into_iter().collect(),
-        reassignment: lab.reassignment_to(node.id),
+        reassignment: reassignments.command_for(node.id),
     }
 }
 

@@ -3,9 +3,10 @@
 use std::fmt;
 
 use crate::experiment::{ControlError, UnknownChoice};
+use crate::message::{Argument, Message, message};
 use crate::sim::ReplayDiverged;
-use crate::view::Unplayable;
 use crate::view::action::SPAN_US_MAX;
+use crate::view::{RunError, Unplayable};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
@@ -28,21 +29,27 @@ pub enum SessionError {
     Control(ControlError),
 }
 
+impl Argument for SessionError {
+    fn to_message(&self) -> Message {
+        match self {
+            SessionError::NotReady => message!("session-not-ready"),
+            SessionError::Knob(error) => error.to_message(),
+            SessionError::Run(error) => Message::verbatim(error),
+            SessionError::UnknownBranch(id) => message!("session-unknown-branch", id),
+            SessionError::UnknownClient(name) => message!("no-such-client", name),
+            SessionError::UnknownFrame(name) => message!("session-unknown-frame", name),
+            SessionError::SpanTooLong { span_us } => {
+                message!("session-span-too-long", span = span_us, limit = SPAN_US_MAX)
+            }
+            SessionError::NoBytes => message!("session-no-bytes"),
+            SessionError::Control(error) => error.to_message(),
+        }
+    }
+}
+
 impl fmt::Display for SessionError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            SessionError::NotReady => f.write_str("the run is not ready: call work() until it reports `ready`"),
-            SessionError::Knob(error) => error.fmt(f),
-            SessionError::Run(error) => error.fmt(f),
-            SessionError::UnknownBranch(id) => write!(f, "there is no branch {id}: use an id from branches()"),
-            SessionError::UnknownClient(name) => write!(f, "there is no client `{name}`"),
-            SessionError::UnknownFrame(name) => write!(f, "this run has no frame `{name}` that a fault can affect"),
-            SessionError::SpanTooLong { span_us } => {
-                write!(f, "a frame fault of {span_us} µs is too long: the limit is {SPAN_US_MAX} µs")
-            }
-            SessionError::NoBytes => f.write_str("there are no bytes to show"),
-            SessionError::Control(error) => error.fmt(f),
-        }
+        self.to_message().fmt(f)
     }
 }
 
@@ -69,5 +76,23 @@ impl From<Unplayable> for SessionError {
 impl From<ReplayDiverged> for SessionError {
     fn from(error: ReplayDiverged) -> SessionError {
         SessionError::Run(error.into())
+    }
+}
+
+impl From<RunError> for SessionError {
+    fn from(error: RunError) -> SessionError {
+        SessionError::Run(error.into())
+    }
+}
+
+/// The error of a method that starts a run with new settings. [`SessionError::Run`] alone has only an English text.
+pub(crate) struct LocalizedError {
+    pub error: SessionError,
+    pub message: Message,
+}
+
+impl<E: Argument + Into<SessionError>> From<E> for LocalizedError {
+    fn from(error: E) -> LocalizedError {
+        LocalizedError { message: error.to_message(), error: error.into() }
     }
 }

@@ -1,8 +1,9 @@
 //! What defines a branch: knob values, settings from the start, and actions during the run.
 
 use crate::config::{BrokerConfigs, check_topic_configs};
-use crate::experiment::{BadConfig, Experiment, Lesson, Member, Role, UnknownChoice, Variant};
+use crate::experiment::{Experiment, InvalidConfig, Lesson, Role, UnknownChoice, Variant};
 use crate::lab::check_partition_count;
+use crate::message::{Argument, message};
 use crate::ordered::BTreeMap;
 use crate::view::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, Target, UserAction};
 use crate::view::link::ACTIONS_MAX;
@@ -128,15 +129,16 @@ impl Journal {
     }
 
     fn is_valid(&self, lesson: &Lesson) -> bool {
-        self.experiment(lesson).is_ok_and(|experiment| experiment.check_configs().is_ok())
+        self.experiment(lesson).is_ok_and(|experiment| experiment.validate_configs().is_ok())
     }
 
     /// The variant's experiment with the settings. Client and broker settings are checked when its processes are created.
-    pub fn experiment(&self, lesson: &Lesson) -> Result<Experiment, BadConfig> {
+    pub fn experiment(&self, lesson: &Lesson) -> Result<Experiment, InvalidConfig> {
         let mut experiment = self.variant(lesson).experiment.clone();
         for InitialSetting { target, key, value } in &self.settings {
             if matches!(target, Target::Brokers | Target::Node { .. }) {
-                check_partition_count(key, value).map_err(|why| BadConfig { of: "brokers".to_owned(), why })?;
+                check_partition_count(key, value)
+                    .map_err(|why| InvalidConfig { of: message!("setting-of-brokers"), why })?;
             }
             for config in configs_mut(&mut experiment, target)? {
                 config.insert(key.clone(), value.clone());
@@ -164,31 +166,30 @@ pub(super) fn config<'a>(experiment: &'a Experiment, target: &Target) -> Option<
 fn configs_mut<'a>(
     experiment: &'a mut Experiment,
     target: &Target,
-) -> Result<Vec<&'a mut BTreeMap<String, String>>, BadConfig> {
-    let unknown = |name: &String, kind| BadConfig { of: name.clone(), why: format!("there is no such {kind}") };
+) -> Result<Vec<&'a mut BTreeMap<String, String>>, InvalidConfig> {
     Ok(match target {
         Target::Client { name } => {
             let client = experiment.clients.iter_mut().find(|client| client.name == *name);
-            vec![&mut client.ok_or_else(|| unknown(name, "client"))?.config]
+            vec![&mut client.ok_or_else(|| InvalidConfig::new(name, message!("control-unknown-client")))?.config]
         }
         Target::Topic { name } => {
             let topic = experiment.topics.iter_mut().find(|topic| topic.name == *name);
-            vec![&mut topic.ok_or_else(|| unknown(name, "topic"))?.config]
+            vec![&mut topic.ok_or_else(|| InvalidConfig::new(name, message!("setting-unknown-topic")))?.config]
         }
         Target::Brokers => experiment.cluster.nodes.iter_mut().map(|node| &mut node.config).collect(),
         Target::Node { id } => {
             let node = experiment.cluster.nodes.iter_mut().find(|node| node.id == *id);
-            vec![&mut node.ok_or_else(|| unknown(&format!("node {id}"), "node"))?.config]
+            let unknown = || InvalidConfig { of: message!("file-node", id), why: message!("setting-unknown-node") };
+            vec![&mut node.ok_or_else(unknown)?.config]
         }
     })
 }
 
 /// Checks a topic's keys as the controller will during the warm-up.
-fn check_topic(experiment: &Experiment, name: &str) -> Result<(), BadConfig> {
+fn check_topic(experiment: &Experiment, name: &str) -> Result<(), InvalidConfig> {
     let topic = experiment.topics.iter().find(|topic| topic.name == name);
     let (Some(topic), Some(node)) = (topic, experiment.cluster.nodes.first()) else { return Ok(()) };
-    let member = Member::server(experiment, node)?;
-    let Some(server) = member.as_server() else { return Ok(()) };
+    let server = experiment.simulated_server(node)?;
     check_topic_configs(&topic.config, BrokerConfigs { node: None, cluster: None, server: server.config() })
-        .map_err(|error| BadConfig { of: name.to_owned(), why: error.to_string() })
+        .map_err(|error| InvalidConfig::new(name, error.to_message()))
 }

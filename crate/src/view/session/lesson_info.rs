@@ -4,8 +4,11 @@ use serde::Serialize;
 
 use super::journal::config;
 use super::{Session, SessionError};
-use crate::experiment::{ADMIN, Ask, CellText, Client, ClientKind, Experiment, Tab, Text};
+use crate::experiment::{ADMIN, Ask, CellText, Client, ClientKind, Tab, Text};
+use crate::message::Message;
 use crate::ordered::BTreeMap;
+use crate::script::program::plugins::Does;
+use crate::script::program::{Action, Program, StatementKind};
 use crate::view::ClientRole;
 use crate::view::action::{Entry, Target, UserAction};
 use crate::view::run::{Placement, Run};
@@ -44,7 +47,11 @@ pub struct LessonInfo {
     /// The console commands that the file suggests.
     pub commands: Vec<String>,
     /// Each as `file:line:column: message`.
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub warnings: Vec<String>,
+    #[serde(rename = "warnings")]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    warning_messages: Vec<Message>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -169,13 +176,14 @@ impl Session {
                 question: opening.question.clone(),
                 asks: opening.asks.clone(),
             }),
-            has_output: prints(experiment),
+            has_output: experiment.programs.iter().any(prints),
             has_chart: !presentation.bars.is_empty(),
             run_modes: experiment.places.iter().map(|mode| mode.name().to_owned()).collect(),
             clients: clients.map(|client| self.client_info(client)).collect(),
             topics: topics.map(|topic| TopicInfo { name: topic.name.clone(), config: pairs(&topic.config) }).collect(),
             broker_config: config(experiment, &Target::Brokers).map(pairs).unwrap_or_default(),
             commands: presentation.console.commands.clone(),
+            warning_messages: lesson.warning_messages(),
             warnings: lesson.warnings.iter().map(ToString::to_string).collect(),
         }
     }
@@ -223,7 +231,10 @@ impl Session {
 }
 
 /// Whether a program, a callback or an interceptor has a `print` statement.
-fn prints(experiment: &Experiment) -> bool {
-    let lines = experiment.programs.iter().flat_map(|program| &program.lines);
-    lines.flat_map(|line| line.split_whitespace()).any(|word| word == "print")
+fn prints(program: &Program) -> bool {
+    let mut callbacks = program.steps.iter().flat_map(|step| &step.callbacks);
+    let mut hooks = program.interceptors.iter().flat_map(|interceptor| &interceptor.hooks);
+    program.steps.iter().any(|step| matches!(step.what, StatementKind::Print(_) | StatementKind::PrintConfig { .. }))
+        || callbacks.any(|callback| matches!(callback.action, Action::Print(_)))
+        || hooks.any(|hook| matches!(hook.does, Does::Print(_)))
 }

@@ -1,8 +1,10 @@
 //! Writes the current branch as a share link's actions, and opens such actions.
 
 use super::branches::check_limits;
+use super::error::LocalizedError;
 use super::{Session, SessionError};
-use crate::view::Unplayable;
+use crate::message::{Message, message};
+use crate::view::RunError;
 use crate::view::action::{Entry, UserAction};
 use crate::view::link::Translation;
 
@@ -20,35 +22,39 @@ impl Session {
     pub fn open_link(&mut self, actions: &[String]) -> Result<(), SessionError> {
         let (journal, count) = self.branches[0].journal.without_timed().with_link(&self.lesson, actions);
         let applied = count - journal.timed.len();
-        self.show(journal)?;
+        self.show(journal).map_err(|localized| localized.error)?;
         (self.unapplied, self.link_error) = (actions[applied..].to_vec(), None);
         Ok(())
     }
 
     /// Why the first of [`super::Progress::unapplied`] could not be applied, once the run is ready.
     pub fn link_error(&self) -> Option<&str> {
-        self.link_error.as_deref().filter(|_| !self.unapplied.is_empty())
+        self.link_error_message().and(self.link_error.as_ref()).map(|(_, english)| english.as_str())
+    }
+
+    pub(crate) fn link_error_message(&self) -> Option<&Message> {
+        self.link_error.as_ref().filter(|_| !self.unapplied.is_empty()).map(|(message, _)| message)
     }
 
     /// Why a link's action does not apply where its replay has stopped.
-    pub(super) fn rejection_reason(&self, text: &str) -> String {
+    pub(super) fn rejection_reason(&self, text: &str) -> Message {
         let journal = self.journal();
         let Some(Entry { position, action }) = Entry::parse(text, &self.variant().experiment) else {
-            return "it is not an action that this version knows for this experiment".to_owned();
+            return message!("link-unknown-action");
         };
-        let checked = check_limits(journal.timed.len(), position.us).map_err(SessionError::from).and_then(|()| {
+        let checked = check_limits(journal.timed.len(), position.us).map_err(LocalizedError::from).and_then(|()| {
             match action {
                 UserAction::Knob { name, value } => drop(journal.with_knob(&self.lesson, name, value)?),
                 UserAction::Setting { target, key, value } => {
                     let experiment = journal.with_setting(target, key, value).experiment(&self.lesson);
-                    experiment.and_then(|experiment| experiment.check_configs()).map_err(Unplayable::Config)?;
+                    experiment.and_then(|experiment| experiment.validate_configs()).map_err(RunError::Config)?;
                 }
                 UserAction::Control(control) => self.run()?.lab().check_control(&control)?,
                 _ => {}
             }
             Ok(())
         });
-        checked.err().map_or_else(|| "it has no counterpart in this run".to_owned(), |error| error.to_string())
+        checked.err().map_or_else(|| message!("link-no-counterpart"), |error| error.message)
     }
 
     /// As [`Session::open_link`], for a link of release 0.1.0. `hash` is the link's experiment hash, and `table` the

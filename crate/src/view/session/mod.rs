@@ -23,6 +23,7 @@ mod why;
 
 pub use branches::BranchInfo;
 pub use challenge::{ChallengeState, ChallengeView};
+pub(super) use checks::ViolationEvent;
 pub use checks::{Checks, FactUnit, FactValue, FactView, Violation, ViolationKind};
 pub use controls::{ClientControls, Controls, JournalEntry, NodeControls};
 pub use error::SessionError;
@@ -37,6 +38,7 @@ pub use why::{Anomaly, Why, WhyCause, WhyQuery, WhyReason, WhyStep};
 use serde::Serialize;
 
 use self::branches::Branch;
+use self::error::LocalizedError;
 use self::journal::Journal;
 use self::replay::Replay;
 use super::link::Translation;
@@ -44,6 +46,7 @@ use super::run::Run;
 use super::{Inspected, Scene, SceneOptions, Shot, StepKind, Story, storyboard};
 use crate::experiment::{Lesson, Variant};
 use crate::lab::Lab;
+use crate::message::Message;
 use crate::ordered::BTreeMap;
 use crate::script::expression::{Expr, Value};
 use crate::sim::Event;
@@ -65,8 +68,8 @@ pub struct Session {
     translation: Option<Translation>,
     /// The link's actions, from the first that is not known to apply.
     unapplied: Vec<String>,
-    /// Why the first of them does not.
-    link_error: Option<String>,
+    /// Why the first of them does not, and the English text of that.
+    link_error: Option<(Message, String)>,
     /// Whether every run of the session is live.
     is_live: bool,
     /// Set if it replays a host.
@@ -87,7 +90,11 @@ pub struct Progress {
     pub unapplied: Vec<String>,
     /// Why a live run cannot continue: it needs too much memory. An action lets it try again.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub stopped: Option<String>,
+    #[serde(rename = "stopped", skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    stop_message: Option<Message>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -104,7 +111,11 @@ pub struct Position {
 
 impl Session {
     /// Nothing is simulated yet. `seed` replaces the experiment's own, and a knob that is not named has its default.
-    pub fn new(lesson: Lesson, seed: Option<u64>, knobs: &BTreeMap<String, String>) -> Result<Session, SessionError> {
+    pub(crate) fn create(
+        lesson: Lesson,
+        seed: Option<u64>,
+        knobs: &BTreeMap<String, String>,
+    ) -> Result<Session, LocalizedError> {
         let journal = Journal::new(&lesson, knobs)?;
         Ok(Session {
             replay: Replay::new(&lesson, &journal, seed)?,
@@ -125,7 +136,7 @@ impl Session {
     /// Warms up, replays the journal and computes ahead. Before each event it stops if `should_pause` returns true.
     ///
     /// If an action keeps the cluster from starting, this returns the error and goes back to the previous branch.
-    pub fn work(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Progress, SessionError> {
+    pub(crate) fn simulate(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Progress, LocalizedError> {
         while !self.is_done() && !should_pause() {
             if let Err(error) = self.advance() {
                 if self.recorded.is_none() {
@@ -136,11 +147,13 @@ impl Session {
         }
         self.check_replay()?;
         let run = self.run().ok();
+        let limit = run.and_then(Run::limit);
         Ok(Progress {
             ready: run.is_some(),
             done: self.is_done(),
             computed_us: run.map_or(0, Run::end),
-            stopped: run.and_then(Run::limit).map(str::to_owned),
+            stopped: limit.map(Message::to_string),
+            stop_message: limit.cloned(),
             unapplied: run.map_or_else(Vec::new, |_| self.unapplied.clone()),
         })
     }
@@ -158,7 +171,7 @@ impl Session {
         awaits_journal || self.translation.is_none() && self.replay.is_done()
     }
 
-    fn advance(&mut self) -> Result<(), SessionError> {
+    fn advance(&mut self) -> Result<(), LocalizedError> {
         if let Some(translation) = &mut self.translation {
             let Some(placements) = translation.advance() else { return Ok(()) };
             let texts = std::mem::take(&mut self.unapplied);

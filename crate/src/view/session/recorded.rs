@@ -11,12 +11,11 @@ use crate::experiment::{Control, ControlError, Lesson, Presentation, Variant};
 use crate::findings::Finding;
 use crate::gateway::{Entry, EntryKind, HostInput, SharedJournal};
 use crate::intercept::FaultStatus;
+use crate::message::{Argument, Message, message};
 use crate::node::Instant;
 use crate::ordered::BTreeMap;
-use crate::view::Unplayable;
+use crate::view::RunError;
 use crate::wire::frame::FrameSplitter;
-
-const OTHER_BUILD: &str = "this recording is damaged, or was made by another build of steplog than this page";
 
 /// What has been received, whatever the position.
 #[derive(Debug, Clone, Default, PartialEq, Serialize)]
@@ -29,7 +28,11 @@ pub struct RecordingInfo {
     /// Where the host serves the brokers.
     pub addresses: Vec<String>,
     /// Why the host records no more.
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub stopped: Option<String>,
+    #[serde(rename = "stopped", skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    stop_message: Option<Message>,
     pub faults: Vec<FaultStatus>,
     pub findings: Vec<Finding>,
     /// Oldest first.
@@ -57,13 +60,13 @@ pub(super) struct Recorded {
     pub has_status: bool,
 }
 
-fn error(message: &str) -> SessionError {
-    ControlError::from(message.to_owned()).into()
+fn error(message: Message) -> SessionError {
+    ControlError::from(message).into()
 }
 
 impl Recorded {
-    pub fn replay(&self) -> Result<Replay, Unplayable> {
-        let lab = self.setup.lab().map_err(Unplayable::Config)?;
+    pub fn replay(&self) -> Result<Replay, RunError> {
+        let lab = self.setup.lab().map_err(RunError::Config)?;
         Ok(Replay::of_host(lab.hosted(Some((self.journal.clone(), self.header_bytes)))))
     }
 
@@ -87,7 +90,9 @@ impl Recorded {
 
     fn update(&mut self, Status { end_us, faults, findings, stopped }: Status) {
         let info = &mut self.info;
-        (info.end_us, info.stopped, self.has_status) = (end_us, stopped, true);
+        (info.end_us, self.has_status) = (end_us, true);
+        info.stop_message = stopped.map(|limit| limit.to_message());
+        info.stopped = info.stop_message.as_ref().map(Message::to_string);
         if let Some(faults) = faults {
             for fault in &faults {
                 let known = info.faults.iter().find(|known| known.id == fault.id);
@@ -116,9 +121,10 @@ impl Session {
         received.push(Bytes::copy_from_slice(bytes));
         let header = received.next_frame().ok().flatten().unwrap_or_default();
         let Ok((VERSION, setup)) = postcard::from_bytes::<(&str, Setup)>(&header) else {
-            return Err(error(OTHER_BUILD));
+            return Err(other_build());
         };
-        let mut session = Session::new(lesson(&setup)?, None, &BTreeMap::new())?;
+        let mut session =
+            Session::create(lesson(&setup)?, None, &BTreeMap::new()).map_err(|localized| localized.error)?;
         let journal = SharedJournal::default();
         journal.lock().append(&header);
         let (header_bytes, info) = (journal.lock().len(), RecordingInfo { bytes: bytes.len(), ..Default::default() });
@@ -134,7 +140,7 @@ impl Session {
         let recorded = self.recorded.as_mut().ok_or_else(no_recording)?;
         recorded.info.bytes += bytes.len();
         recorded.received.push(Bytes::copy_from_slice(bytes));
-        recorded.read_entries().ok_or_else(|| error(OTHER_BUILD))
+        recorded.read_entries().ok_or_else(other_build)
     }
 
     pub fn recording(&self) -> Result<&RecordingInfo, SessionError> {
@@ -156,20 +162,24 @@ impl Session {
     }
 
     pub(super) fn check_replay(&self) -> Result<(), SessionError> {
-        if self.run().is_ok_and(|run| run.frontier().has_diverged()) { Err(error(OTHER_BUILD)) } else { Ok(()) }
+        if self.run().is_ok_and(|run| run.frontier().has_diverged()) { Err(other_build()) } else { Ok(()) }
     }
 
     pub(super) fn check_not_recorded(&self) -> Result<(), SessionError> {
-        self.recorded.as_ref().map_or(Ok(()), |_| Err(error("a recording cannot be changed")))
+        self.recorded.as_ref().map_or(Ok(()), |_| Err(error(message!("session-recording-read-only"))))
     }
 }
 
 fn no_recording() -> SessionError {
-    error("this session has no recording")
+    error(message!("session-no-recording"))
 }
 
-fn lesson(setup: &Setup) -> Result<Lesson, Unplayable> {
-    let experiment = setup.experiment().map_err(Unplayable::Config)?;
+fn other_build() -> SessionError {
+    error(message!("session-recording-damaged"))
+}
+
+fn lesson(setup: &Setup) -> Result<Lesson, RunError> {
+    let experiment = setup.experiment().map_err(RunError::Config)?;
     Ok(Lesson {
         name: experiment.name.clone(),
         title: experiment.title.clone(),
@@ -177,6 +187,7 @@ fn lesson(setup: &Setup) -> Result<Lesson, Unplayable> {
         full_size: None,
         knobs: Vec::new(),
         warnings: Vec::new(),
+        chinese_warnings: Vec::new(),
         variants: vec![Variant {
             choices: BTreeMap::new(),
             experiment,

@@ -5,9 +5,10 @@ use std::sync::Arc;
 use super::journal::Journal;
 use crate::experiment::{Experiment, Lesson, Presentation};
 use crate::lab::Lab;
+use crate::message::Message;
 use crate::view::action::{Entry, TimePosition, UserAction};
 use crate::view::run::{Intervention, Placement, Run, WarmUp};
-use crate::view::{Narrator, Outcome, StepView, Unplayable};
+use crate::view::{Narrator, Outcome, RunError, StepView};
 
 /// The longest run that a version 1 link can refer to.
 const VERSION_1_RUN_US_MAX: i64 = 600_000_000;
@@ -37,8 +38,8 @@ fn needs_live_run(placement: &Placement) -> bool {
 }
 
 impl Replay {
-    pub fn new(lesson: &Lesson, journal: &Journal, seed: Option<u64>) -> Result<Replay, Unplayable> {
-        let mut experiment = journal.experiment(lesson).map_err(Unplayable::Config)?;
+    pub fn new(lesson: &Lesson, journal: &Journal, seed: Option<u64>) -> Result<Replay, RunError> {
+        let mut experiment = journal.experiment(lesson).map_err(RunError::Config)?;
         let presentation = &journal.variant(lesson).presentation;
         // The story covers only topics in focus. An empty list means all.
         if !experiment.focus.topics.is_empty() {
@@ -98,7 +99,7 @@ impl Replay {
     }
 
     /// Computes one event, or takes one action.
-    pub fn advance(&mut self) -> Result<(), Unplayable> {
+    pub fn advance(&mut self) -> Result<(), RunError> {
         let run = match &mut self.stage {
             Stage::Running(run) => run,
             Stage::WarmingUp(warm_up) => {
@@ -158,7 +159,7 @@ impl Replay {
 
     /// Removes an action of a live run that is ready, with everything after it, and moves to where it was taken. Returns
     /// the remaining actions, or `None` if the journal has to be replayed instead.
-    pub fn remove_action(&mut self, index: usize) -> Result<Option<Vec<Entry>>, Unplayable> {
+    pub fn remove_action(&mut self, index: usize) -> Result<Option<Vec<Entry>>, RunError> {
         let Some(run) = self.run_mut().filter(|run| run.is_live()) else { return Ok(None) };
         if !run.remove_action(index)? {
             return Ok(None);
@@ -198,8 +199,8 @@ impl Replay {
     }
 
     /// The mistakes in the narration that this run has shown so far.
-    pub fn problems(&self) -> Vec<String> {
-        self.narrator.as_ref().map(Narrator::problems).unwrap_or_default()
+    pub fn problems(&self) -> &[Message] {
+        self.narrator.as_ref().map_or(&[], Narrator::problems)
     }
 
     /// At the last narration step, or else at the end. `None` until the run has got there.

@@ -4,15 +4,14 @@ use serde::Serialize;
 
 use super::{Session, SessionError};
 use crate::node::{Command, Input, Note, Observation};
-use crate::sim::{EventKind, Fault, Verb, WriteId};
-use crate::view::fault::{Appearance, fault_at};
+use crate::sim::{EventKind, Verb, WriteId};
 use crate::view::observer::display_text;
-use crate::view::quantity::{Quantities, Quantity};
+use crate::view::released::Numbers;
 use crate::view::run::Run;
 use crate::view::share_frames::ShareRecords;
-use crate::view::story::{DELIVERED, IN_FLIGHT};
+use crate::view::story::{DELIVERED, IN_FLIGHT, MarkEvent};
 use crate::view::{FrameKind, FrameRow, FrameSource, Mark, MarkKind};
-use crate::wire::{ApiKey, ErrorCode};
+use crate::wire::ApiKey;
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -84,11 +83,16 @@ pub struct MarkView {
     pub a: i64,
     #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub b: i64,
-    quantities: Quantities,
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
+    quantities: Numbers,
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    what: MarkEvent,
     /// For a fault.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     verb: Option<Verb>,
     /// The mark's text, or the name of its error code.
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub detail: String,
     /// The record's value, for a mark about one record.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -96,6 +100,9 @@ pub struct MarkView {
     /// `orders-0`, for a mark about a log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub partition: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    partition_number: Option<i32>,
     /// The name of a real client's card. Several cards can share a lane.
     #[serde(skip_serializing_if = "Option::is_none")]
     client: Option<String>,
@@ -145,11 +152,11 @@ fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
 }
 
 /// In a lane of real clients: the one whose request a fault affects, or that sends a batch.
-fn real_client(run: &Run, mark: &Mark) -> Option<String> {
+fn real_client(run: &Run, mark: &Mark, what: &MarkEvent) -> Option<String> {
     let clients = run.lab().frame_observer(run.story().lanes.get(mark.lane)?.process)?.clients();
     let event = run.event(mark.event)?;
-    let index = match event.what {
-        EventKind::Fault(_) => usize::try_from(mark.b).ok(),
+    let index = match what {
+        MarkEvent::Fault { real_sender, .. } => *real_sender,
         _ => event.notes().find_map(|note| match note {
             Note::Observed(Observation::Batch { client, .. }) => Some(*client),
             _ => None,
@@ -172,10 +179,7 @@ fn is_in_share_group(run: &Run, mark: &Mark) -> bool {
 
 fn mark_view(run: &Run, index: usize) -> MarkView {
     let story = run.story();
-    let mark = &story.marks[index];
-    let quantities = mark.quantities();
-    let detail = quantities.error_code().map(ErrorCode::name).or_else(|| story.text_of(mark));
-    let fault = fault_at(run, mark.event).filter(|fault| Appearance::of(fault).mark == mark.kind);
+    let (mark, what, partition) = (&story.marks[index], &story.mark_events[index], story.partition_of(index));
     MarkView {
         event: mark.event,
         us: mark.at,
@@ -183,12 +187,14 @@ fn mark_view(run: &Run, index: usize) -> MarkView {
         kind: mark.kind,
         a: mark.a,
         b: mark.b,
-        quantities,
-        verb: fault.as_ref().map(Fault::verb),
-        detail: detail.unwrap_or_default().to_owned(),
-        record: quantities.get(Quantity::RecordId).and_then(|record| record_value(run, record)),
-        partition: story.partition_of(index).map(|shown| format!("{}-{}", shown.topic, shown.partition)),
-        client: real_client(run, mark),
+        quantities: what.released(None).1,
+        what: what.clone(),
+        verb: if let MarkEvent::Fault { fault, .. } = what { Some(fault.verb) } else { None },
+        detail: story.detail_of(mark, what).to_owned(),
+        record: what.record_id().and_then(|id| record_value(run, id as i64)),
+        partition: partition.map(|shown| format!("{}-{}", shown.topic, shown.partition)),
+        partition_number: partition.map(|shown| shown.partition),
+        client: real_client(run, mark, what),
         in_share_group: is_in_share_group(run, mark),
         background: mark.background,
     }

@@ -5,6 +5,7 @@ use serde::Serialize;
 use super::{Session, SessionError};
 use crate::experiment::{Role, Text};
 use crate::lab::Lab;
+use crate::message::Message;
 use crate::view::{Lane, StepView};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -22,7 +23,11 @@ pub struct TimelineInfo {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answer: Option<usize>,
     /// Mistakes in the narration, such as a step that is never reached or a false `check`.
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub problems: Vec<String>,
+    #[serde(rename = "problems")]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    problem_messages: Vec<Message>,
     pub lanes: Vec<LaneInfo>,
     pub outages: Vec<OutageInfo>,
 }
@@ -40,6 +45,11 @@ pub struct LaneInfo {
     pub drawn: bool,
     /// It stands for the real clients with one `client.id`.
     pub real: bool,
+    /// It runs the console's tools.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    is_terminal: bool,
     /// When it was added to the cluster; 0 if it is part of the experiment.
     pub added_us: i64,
     /// Its first and last activity: with background traffic, and without.
@@ -91,6 +101,7 @@ impl Session {
             label: lane.client.and(self.variant().presentation.label(&lane.name)).cloned(),
             kind: lane_kind(lane, run.frontier()),
             real: run.frontier().frame_observer(lane.process).is_some(),
+            is_terminal: run.frontier().terminal_processes().contains(&lane.process),
             added_us: story.lane_added(index),
             drawn: match run.frontier().host_client(lane.process) {
                 // The host's own clients only set up and inspect the cluster, unless they produce.
@@ -114,7 +125,8 @@ impl Session {
             end_us: run.end(),
             steps: self.replay.steps().to_vec(),
             answer: self.replay.answer(),
-            problems: self.replay.problems(),
+            problems: self.replay.problems().iter().map(Message::to_string).collect(),
+            problem_messages: self.replay.problems().to_vec(),
             lanes: lanes.collect(),
             outages: outages.collect(),
         })

@@ -3,16 +3,14 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
-use crate::sim::{Fault, Verb};
-use crate::view::fault::{Appearance, fault_at};
+use crate::sim::Verb;
+use crate::view::WhyKind;
 use crate::view::observer::history::Sender;
-use crate::view::quantity::Quantities;
+use crate::view::released::Numbers;
 use crate::view::run::Run;
 use crate::view::story::real_member;
 pub use crate::view::why::{Anomaly, WhyQuery, WhyReason};
-use crate::view::why::{covers, explain, transitions};
-use crate::view::{WhyKind, WhyLink};
-use crate::wire::ErrorCode;
+use crate::view::why::{Link, LinkEvent, covers, explain, transitions};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -50,11 +48,16 @@ pub struct WhyStep {
     pub a: i64,
     #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub b: i64,
-    quantities: Quantities,
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
+    quantities: Numbers,
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    what: LinkEvent,
     /// For a fault.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     verb: Option<Verb>,
     /// The exception of a failed send, or the error of a failed request.
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub detail: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub frame: Option<usize>,
@@ -66,30 +69,48 @@ pub struct WhyStep {
     client: Option<String>,
 }
 
-fn step(run: &Run, link: WhyLink) -> WhyStep {
-    let quantities = link.quantities();
-    let detail = quantities.error_code().map(ErrorCode::name).or_else(|| run.story().string(link.text_id()?));
-    let WhyLink { event, at, lane, kind, a, b, frame } = link;
-    let verb = fault_at(run, event).filter(|fault| Appearance::of(fault).why == Some(kind)).as_ref().map(Fault::verb);
-    let partition = run.story().partitions.get(b as usize).filter(|_| kind == WhyKind::Appended);
-    let partition = partition.map(|shown| format!("{}-{}", shown.topic, shown.partition));
-    let detail = detail.unwrap_or_default().to_owned();
-    WhyStep { event, us: at, lane, kind, a, b, quantities, verb, detail, frame, partition, client: None }
+fn step(run: &Run, Link { event, at, lane, what, frame }: Link) -> WhyStep {
+    let (kind, quantities) = what.released();
+    let partition = match what {
+        LinkEvent::Appended { partition_index, .. } => run.story().partitions.get(partition_index),
+        _ => None,
+    };
+    WhyStep {
+        event,
+        us: at,
+        lane,
+        kind,
+        a: quantities.a(),
+        b: quantities.b(),
+        quantities,
+        verb: if let LinkEvent::Fault { fault, .. } = &what { Some(fault.verb) } else { None },
+        detail: what.released_detail().to_owned(),
+        what,
+        frame,
+        partition: partition.map(|shown| format!("{}-{}", shown.topic, shown.partition)),
+        client: None,
+    }
 }
 
 /// In a lane of real clients: the one that fetched or sent the record.
-fn real_client(run: &Run, link: &WhyLink, query: &WhyQuery) -> Option<String> {
+fn real_client(run: &Run, link: &Link, query: &WhyQuery) -> Option<String> {
     let process = run.story().lanes.get(link.lane?)?.process;
     let clients = run.lab().frame_observer(process)?.clients();
-    if link.kind == WhyKind::Polled {
+    if link.what == LinkEvent::Polled {
         return query.client.clone();
     }
-    if (WhyKind::Acquired..=WhyKind::ShareSessionClosed).contains(&link.kind) {
+    if let LinkEvent::Acquired { .. }
+    | LinkEvent::Accepted { .. }
+    | LinkEvent::Released { .. }
+    | LinkEvent::Rejected { .. }
+    | LinkEvent::LockExpired { .. }
+    | LinkEvent::ShareSessionClosed { .. } = link.what
+    {
         let (partition, offset) = (query.partition.as_ref()?, query.offset?);
         let mut own = transitions(run.event(link.event)?)
             .filter(|of| covers(of, query.group.as_ref().unwrap_or(&of.group), partition, offset));
         // One event can release a record and then give it to another member.
-        let member_id = &own.find(|of| of.lock.is_some() == (link.kind == WhyKind::Acquired))?.member_id;
+        let member_id = &own.find(|of| of.lock.is_some() == matches!(link.what, LinkEvent::Acquired { .. }))?.member_id;
         return real_member(run.lab(), member_id).cloned();
     }
     match run.snapshot().history.sends.get(query.record?)?.sender? {

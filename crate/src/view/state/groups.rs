@@ -8,6 +8,7 @@ use crate::coordinator::group::{GroupSnapshot, MemberSnapshot};
 use crate::lab::Lab;
 use crate::node::{GroupState, TopicPartition};
 use crate::ordered::BTreeSet;
+use crate::sorting::SharedSort;
 use crate::view::observer::history::History;
 
 /// A group's state at its coordinator, including changes that are not replicated yet.
@@ -88,7 +89,7 @@ pub(in crate::view) fn groups_with_start_offsets(lab: &Lab, history: &History) -
 pub(crate) fn groups(lab: &Lab) -> Vec<GroupView> {
     let snapshots = servers(lab).flat_map(|(node, server)| server.groups().into_iter().map(move |group| (node, group)));
     let mut groups: Vec<_> = snapshots.filter_map(|(node, snapshot)| group(lab, node, snapshot)).collect();
-    groups.sort_by(|a, b| a.id.cmp(&b.id));
+    groups.shared_sort_by(|a, b| a.id.cmp(&b.id));
     groups
 }
 

@@ -8,6 +8,7 @@ use crate::config::broker_key;
 use crate::lab::Lab;
 use crate::node::TopicPartition;
 use crate::record::{Batch, EndTransactionMarker};
+use crate::sorting::SharedSort;
 
 /// A transactional id's state at its coordinator.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -55,7 +56,7 @@ pub(crate) fn transactions(lab: &Lab) -> Vec<TransactionView> {
             })
         }));
     }
-    views.sort_by(|a, b| a.id.cmp(&b.id));
+    views.shared_sort_by(|a, b| a.id.cmp(&b.id));
     views
 }
 

@@ -72,6 +72,7 @@ impl Story {
         let ordinal = self.events.end;
         self.frames.truncate(counts.frames - self.discarded.frames);
         self.marks.truncate(counts.marks - self.discarded.marks);
+        self.mark_events.truncate(counts.marks - self.discarded.marks);
         self.records.truncate(counts.records - self.discarded.records);
         self.strings.truncate(counts.strings - self.discarded.strings);
         self.writes.retain(|(_, frame)| *frame < counts.frames);
@@ -113,6 +114,7 @@ impl Story {
         let (counts, ordinal) = (checkpoint.counts, checkpoint.builder.story.events.end);
         self.frames.drain(..counts.frames - self.discarded.frames);
         self.marks.drain(..counts.marks - self.discarded.marks);
+        self.mark_events.drain(..counts.marks - self.discarded.marks);
         self.records.drain(..counts.records - self.discarded.records);
         self.strings.drain(..counts.strings - self.discarded.strings);
         self.writes.retain(|(_, frame)| *frame >= counts.frames);

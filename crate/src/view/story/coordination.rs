@@ -1,8 +1,6 @@
 //! Marks for groups and transactions: what coordinators decide, and what programs call and process.
-//!
-//! Each carries a text that is the same in every language: a name, a Kafka state or a Java call.
 
-use super::{MarkKind, StoryBuilder};
+use super::{MarkEvent, RecordSpan, ShareDelivery, StoryBuilder};
 use crate::lab::Lab;
 use crate::node::{
     AcknowledgeType, CallId, Command, EffectKind, Note, RecordState, RemovalReason, Reply, SeekTo, ShareTransition,
@@ -13,16 +11,8 @@ use crate::view::run::Processing;
 
 /// A mark before it has an event and a lane.
 pub(super) struct Label {
-    pub(super) kind: MarkKind,
-    pub(super) number: i64,
-    pub(super) text: String,
+    pub(super) what: MarkEvent,
     pub(super) background: bool,
-}
-
-impl Label {
-    fn new(kind: MarkKind, number: impl Into<i64>, text: impl Into<String>) -> Label {
-        Label { kind, number: number.into(), text: text.into(), background: false }
-    }
 }
 
 /// Which of a call's replies get a mark.
@@ -30,7 +20,13 @@ impl Label {
 struct MarkedReplies {
     failure: bool,
     /// The mark for `Reply::Done`, which does not identify the command.
-    completion: Option<MarkKind>,
+    completion: Option<Completion>,
+}
+
+#[derive(Clone, Copy)]
+enum Completion {
+    Flushed,
+    Closed,
 }
 
 /// Makes labels from the commands and effects of a run, given in order.
@@ -48,15 +44,15 @@ impl Labeler {
     pub(super) fn command(&mut self, lane: usize, call: CallId, command: &Command, in_group: bool) -> Option<Label> {
         let text = java_call(command);
         let completion = match command {
-            Command::Flush => Some(MarkKind::Flushed),
-            Command::Close { .. } => Some(MarkKind::Closed),
+            Command::Flush => Some(Completion::Flushed),
+            Command::Close { .. } => Some(Completion::Closed),
             _ => None,
         };
         let failure = text.is_some() || matches!(command, Command::Poll { .. });
         self.calls.insert((lane, call), MarkedReplies { failure, completion });
         // Without a group, a seek is usually how `drain` starts reading.
         let background = matches!(command, Command::Seek { .. }) && !in_group;
-        Some(Label { background, ..Label::new(MarkKind::Called, -1, text?) })
+        Some(Label { what: MarkEvent::Called { call: text? }, background })
     }
 
     pub(super) fn retain_calls(&mut self, is_kept: impl Fn(usize, CallId) -> bool) {
@@ -64,8 +60,11 @@ impl Labeler {
     }
 
     /// The mark for a call that has completed, if it gets one.
-    pub(super) fn completion(&mut self, lane: usize, call: CallId) -> Option<MarkKind> {
-        self.calls.get_mut(&(lane, call))?.completion.take()
+    pub(super) fn completion(&mut self, lane: usize, call: CallId) -> Option<MarkEvent> {
+        Some(match self.calls.get_mut(&(lane, call))?.completion.take()? {
+            Completion::Flushed => MarkEvent::Flushed,
+            Completion::Closed => MarkEvent::Closed,
+        })
     }
 
     pub(super) fn effect(&mut self, lane: usize, effect: &EffectKind, lab: &Lab) -> Option<Label> {
@@ -82,47 +81,54 @@ impl Labeler {
 
     fn note(&mut self, note: &Note, lab: &Lab) -> Option<Label> {
         let member = |id: &String| self.member_name(id, lab).clone();
-        Some(match note {
+        let mut background = false;
+        let what = match note {
             Note::GroupStateChanged { group, state, generation } => {
-                Label::new(MarkKind::GroupState, *generation, format!("{group}: {state}"))
+                MarkEvent::GroupState { group: group.clone(), state: *state, generation: *generation }
             }
             Note::MemberJoined { member_id, client_id, .. } => {
                 let name = real_member(lab, member_id).unwrap_or(client_id);
                 self.member_names.insert(member_id.clone(), name.clone());
-                Label::new(MarkKind::MemberJoined, -1, name)
+                MarkEvent::MemberJoined { member: name.clone() }
             }
-            Note::MemberRemoved { member_id, reason, .. } => Label::new(removal(*reason), -1, member(member_id)),
-            Note::MemberAssigned { member_id, generation, partitions, .. } => {
-                let text = format!("{} ← [{}]", member(member_id), names(partitions));
-                Label::new(MarkKind::MemberAssigned, *generation, text)
-            }
+            Note::MemberRemoved { member_id, reason, .. } => removal(*reason, member(member_id)),
+            Note::MemberAssigned { member_id, generation, partitions, .. } => MarkEvent::MemberAssigned {
+                member: member(member_id),
+                partitions: names(partitions),
+                generation: *generation,
+            },
             Note::OffsetCommitted { partition, offset, producer_id: Some(_), .. } => {
-                Label::new(MarkKind::OffsetPending, *offset, name(partition))
+                MarkEvent::OffsetPending { partition: name(partition), committed_offset: *offset }
             }
             Note::OffsetCommitted { group, partition, offset, .. } => {
                 // Auto-commit repeats an unchanged offset.
                 let committed = self.committed.entry(group.clone()).or_default();
-                let background = committed.insert(partition.clone(), *offset) == Some(*offset);
-                Label { background, ..Label::new(MarkKind::OffsetCommitted, *offset, name(partition)) }
+                background = committed.insert(partition.clone(), *offset) == Some(*offset);
+                MarkEvent::OffsetCommitted { partition: name(partition), committed_offset: *offset }
             }
             Note::OffsetDeleted { group, partition } => {
                 self.committed.entry(group.clone()).or_default().remove(partition);
-                Label::new(MarkKind::OffsetDeleted, -1, name(partition))
+                MarkEvent::OffsetDeleted { partition: name(partition) }
             }
             Note::ShareStartOffset { group, partition, offset } => {
-                Label::new(MarkKind::StartOffset, *offset, format!("{group}: {}", name(partition)))
+                MarkEvent::StartOffset { group: group.clone(), partition: name(partition), offset: *offset }
             }
             Note::TransactionStateChanged { transactional_id, state, producer_epoch, .. } => {
-                Label::new(MarkKind::TransactionState, *producer_epoch, format!("{transactional_id}: {state}"))
+                MarkEvent::TransactionState {
+                    transactional_id: transactional_id.clone(),
+                    state: state.clone(),
+                    producer_epoch: *producer_epoch,
+                }
             }
             Note::TransactionTimedOut { transactional_id, timeout_ms } => {
-                Label::new(MarkKind::TransactionTimedOut, *timeout_ms, transactional_id)
+                MarkEvent::TransactionTimedOut { transactional_id: transactional_id.clone(), ms: (*timeout_ms).into() }
             }
             Note::InternalTopicNotCreated { error, .. } | Note::CoordinatorLoadFailed { error, .. } => {
-                Label::new(MarkKind::CoordinatorFailed, -1, error)
+                MarkEvent::CoordinatorFailed { error: error.clone() }
             }
             _ => return None,
-        })
+        };
+        Some(Label { what, background })
     }
 }
 
@@ -134,13 +140,13 @@ pub(in crate::view) fn real_member<'a>(lab: &'a Lab, member_id: &str) -> Option<
     })
 }
 
-fn removal(reason: RemovalReason) -> MarkKind {
+fn removal(reason: RemovalReason, member: String) -> MarkEvent {
     match reason {
-        RemovalReason::Left => MarkKind::MemberLeft,
-        RemovalReason::SessionTimeout => MarkKind::SessionTimedOut,
-        RemovalReason::RebalanceTimeout => MarkKind::RebalanceTimedOut,
-        RemovalReason::Replaced => MarkKind::MemberReplaced,
-        RemovalReason::GroupFull => MarkKind::GroupFull,
+        RemovalReason::Left => MarkEvent::MemberLeft { member },
+        RemovalReason::SessionTimeout => MarkEvent::SessionTimedOut { member },
+        RemovalReason::RebalanceTimeout => MarkEvent::RebalanceTimedOut { member },
+        RemovalReason::Replaced => MarkEvent::MemberReplaced { member },
+        RemovalReason::GroupFull => MarkEvent::GroupFull { member },
     }
 }
 
@@ -153,11 +159,7 @@ fn java_call(command: &Command) -> Option<String> {
         Command::CommitSync { .. } => "commitSync()".into(),
         Command::CommitAsync { .. } => "commitAsync()".into(),
         Command::Acknowledge { partition, offset, kind } => {
-            format!(
-                "acknowledge({}, {})",
-                range_name(partition, *offset, *offset),
-                format!("{kind:?}").to_ascii_uppercase()
-            )
+            format!("acknowledge({} @{offset}, {})", name(partition), format!("{kind:?}").to_ascii_uppercase())
         }
         Command::OffsetsForTimes { .. } => "offsetsForTimes()".into(),
         Command::Seek { partition, to: SeekTo::Offset(offset) } => format!("seek({}, {offset})", name(partition)),
@@ -173,38 +175,40 @@ fn java_call(command: &Command) -> Option<String> {
 }
 
 fn reply_label(marked: MarkedReplies, reply: &Reply) -> Option<Label> {
-    match reply {
+    let what = match reply {
         Reply::Rebalance { event, partitions } => {
-            Some(Label::new(MarkKind::Called, -1, format!("onPartitions{event:?} [{}]", names(partitions))))
+            MarkEvent::ListenerCalled { event: *event, partitions: names(partitions) }
         }
         Reply::Failed(exception) | Reply::Threw(exception) if marked.failure => {
-            Some(Label::new(MarkKind::CallFailed, -1, exception.to_string()))
+            MarkEvent::CallFailed { exception: exception.class, message: exception.message.clone() }
         }
-        _ => None,
-    }
+        _ => return None,
+    };
+    Some(Label { what, background: false })
 }
 
 impl StoryBuilder {
     pub(super) fn mark_transition(&mut self, lane: usize, transition: &ShareTransition, lab: &Lab) {
-        let kind = match transition.cause {
-            TransitionCause::Fetched => MarkKind::Acquired,
-            TransitionCause::Acknowledged(AcknowledgeType::Accept) => MarkKind::Accepted,
-            TransitionCause::Acknowledged(AcknowledgeType::Release) => MarkKind::Released,
-            TransitionCause::Acknowledged(AcknowledgeType::Reject) => MarkKind::Rejected,
-            TransitionCause::Acknowledged(AcknowledgeType::Renew) => MarkKind::LockRenewed,
-            TransitionCause::LockExpired => MarkKind::LockExpired,
-            TransitionCause::SessionClosed => MarkKind::ShareSessionClosed,
+        let variant = match transition.cause {
+            TransitionCause::Fetched => MarkEvent::Acquired,
+            TransitionCause::Acknowledged(AcknowledgeType::Accept) => MarkEvent::Accepted,
+            TransitionCause::Acknowledged(AcknowledgeType::Release) => MarkEvent::Released,
+            TransitionCause::Acknowledged(AcknowledgeType::Reject) => MarkEvent::Rejected,
+            TransitionCause::Acknowledged(AcknowledgeType::Renew) => MarkEvent::LockRenewed,
+            TransitionCause::LockExpired => MarkEvent::LockExpired,
+            TransitionCause::SessionClosed => MarkEvent::ShareSessionClosed,
             TransitionCause::Loaded | TransitionCause::Gap => return,
         };
         let ShareTransition { partition, first_offset, last_offset, delivery_count, member_id, .. } = transition;
-        let text = format!(
-            "{} ← [{}]",
-            self.labeler.member_name(member_id, lab),
-            range_name(partition, *first_offset, *last_offset)
-        );
-        self.mark_label(lane, Label::new(kind, *delivery_count, text.clone()));
-        if transition.state == RecordState::Archived && kind != MarkKind::Rejected {
-            self.mark_label(lane, Label::new(MarkKind::Archived, *delivery_count, text));
+        let delivery = ShareDelivery {
+            member: self.labeler.member_name(member_id, lab).clone(),
+            range: RecordSpan { partition: name(partition), first: *first_offset, last: *last_offset },
+            delivery_count: *delivery_count,
+        };
+        self.mark(lane, variant(delivery.clone()), false);
+        let is_rejected = transition.cause == TransitionCause::Acknowledged(AcknowledgeType::Reject);
+        if transition.state == RecordState::Archived && !is_rejected {
+            self.mark(lane, MarkEvent::Archived(delivery), false);
         }
     }
 
@@ -213,9 +217,9 @@ impl StoryBuilder {
         for Processing { client, records, .. } in processing {
             for range in records.chunk_by(|a, b| a.partition == b.partition && a.offset + 1 == b.offset) {
                 let Some(lane) = self.story.lanes.iter().position(|lane| lane.client == Some(*client)) else { break };
-                let (first, count) = (&range[0], range.len() as i64);
-                let text = range_name(&first.partition, first.offset, first.offset + count - 1);
-                self.mark_label(lane, Label::new(MarkKind::Processed, count, text));
+                let (first, last) = (range[0].offset, range[range.len() - 1].offset);
+                let range = RecordSpan { partition: name(&range[0].partition), first, last };
+                self.mark(lane, MarkEvent::Processed { range }, false);
             }
         }
     }
@@ -225,12 +229,6 @@ fn name(partition: &TopicPartition) -> String {
     format!("{}-{}", partition.topic, partition.partition)
 }
 
-/// `orders-0 @3–5`.
-fn range_name(partition: &TopicPartition, first: i64, last: i64) -> String {
-    let last = if last > first { format!("–{last}") } else { String::new() };
-    format!("{} @{first}{last}", name(partition))
-}
-
-fn names(partitions: &[TopicPartition]) -> String {
-    partitions.iter().map(name).collect::<Vec<_>>().join(", ")
+fn names(partitions: &[TopicPartition]) -> Vec<String> {
+    partitions.iter().map(name).collect()
 }

@@ -10,6 +10,7 @@ mod builder;
 mod checkpoint;
 mod coordination;
 mod frames;
+mod mark_event;
 mod marks;
 mod outages;
 mod records;
@@ -21,13 +22,14 @@ pub(super) use checkpoint::StoryCheckpoint;
 pub(super) use coordination::real_member;
 pub(super) use frames::{DELIVERED, IN_FLIGHT, sent_bytes};
 pub use frames::{FrameKind, FrameRow, FrameSource};
-pub use marks::{Mark, MarkKind};
+pub(super) use mark_event::{MarkEvent, NamedError, RecordSpan, ShareDelivery};
 pub use records::{Landing, RecordStory};
 pub use steps::StepKind;
 
 use std::collections::BinaryHeap;
 use std::ops::Range;
 
+use super::Mark;
 use crate::node::Instant;
 use crate::ordered::BTreeMap;
 use crate::sim::{Cause, InvariantViolation, ProcessId, WriteId};
@@ -106,6 +108,8 @@ pub struct Story {
     events: Range<u64>,
     /// The frame id of each write, sorted by write.
     pub(crate) writes: Vec<(Cause, usize)>,
+    /// Parallel to `marks`, which are derived from them.
+    pub(super) mark_events: Vec<MarkEvent>,
     /// Mark ids and indices into `partitions`, for the marks that are about a log. Sorted.
     mark_partitions: Vec<(usize, usize)>,
     /// Parallel to `lanes`: when each was added, or 0.
@@ -247,16 +251,15 @@ impl Story {
         Some(self.writes[self.writes.binary_search_by_key(&(write.ordinal, Some(write.effect)), key).ok()?].1)
     }
 
-    /// The request that a response belongs to. A request is its own.
+    /// The request that a response belongs to. A request is its own, and a duplicated one stands for its original.
     pub(super) fn request_of(&self, frame: &FrameRow) -> Option<&FrameRow> {
-        self.frames.iter().find(|other| {
+        let is_request = |other: &&FrameRow| {
             other.kind == FrameKind::Request && (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id)
-        })
-    }
-
-    /// The text that a mark refers to, if it has one.
-    pub(crate) fn text_of(&self, mark: &Mark) -> Option<&str> {
-        self.string(mark.text_id()?)
+        };
+        let index = self.frame_written(frame.write()?)?.checked_sub(self.discarded.frames)?;
+        let nearest = self.frames.get(..=index)?.iter().rfind(is_request)?;
+        let FrameSource::Written { bytes: original, .. } = nearest.source else { return None };
+        self.frame_written(original).and_then(|id| self.frame(id)).filter(is_request).or(Some(nearest))
     }
 
     /// The partition that the mark with this index is about, if it is a log mark.

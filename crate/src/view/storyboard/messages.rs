@@ -8,6 +8,7 @@ use super::StepEvents;
 use super::changes::Importance;
 use crate::node::{EffectKind, Note, Reply};
 use crate::sim::{EventKind, WriteId};
+use crate::sorting::SharedSort;
 use crate::view::observer::history::Send;
 use crate::view::observer::{display_text, value_text};
 use crate::view::share_frames::ShareRecords;
@@ -24,7 +25,7 @@ const RECORDS_MAX: usize = 3;
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
-pub struct Message {
+pub struct ShotMessage {
     /// A client's name or a node id; likewise `to`.
     pub from: String,
     pub to: String,
@@ -44,8 +45,8 @@ pub struct Message {
     pub is_unread: bool,
 }
 
-impl Message {
-    fn has_route_of(&self, other: &Message) -> bool {
+impl ShotMessage {
+    fn has_route_of(&self, other: &ShotMessage) -> bool {
         self.from == other.from && self.to == other.to && self.acknowledgement == other.acknowledgement
     }
 
@@ -60,7 +61,7 @@ impl Message {
 /// A message at the event in which it arrives or is lost.
 pub(super) struct Arrival {
     pub event: u64,
-    pub message: Message,
+    pub message: ShotMessage,
     pub importance: Importance,
     kind: MessageKind,
     /// The event that sent it.
@@ -83,12 +84,12 @@ struct MessageKind {
 pub(super) struct Round {
     kind: MessageKind,
     pub importance: Importance,
-    pub messages: Vec<Message>,
+    pub messages: Vec<ShotMessage>,
 }
 
 impl Round {
     pub fn repeats(&self, earlier: &Round) -> bool {
-        let has_route = |message: &Message| earlier.messages.iter().any(|other| other.has_route_of(message));
+        let has_route = |message: &ShotMessage| earlier.messages.iter().any(|other| other.has_route_of(message));
         self.kind == earlier.kind && self.messages.iter().all(has_route)
     }
 }
@@ -96,7 +97,7 @@ impl Round {
 /// In the order of the events.
 pub(super) fn arrivals(events: &StepEvents<'_>) -> Vec<Arrival> {
     let mut arrivals: Vec<Arrival> = events.story.frames.iter().filter_map(|frame| arrival(events, frame)).collect();
-    arrivals.sort_by_key(|arrival| arrival.event);
+    arrivals.shared_sort_by_key(|arrival| arrival.event);
     arrivals
 }
 
@@ -150,7 +151,7 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     }
     let error = error.map(ErrorCode::name);
     let (from, to, records) = (from.to_owned(), to.to_owned(), Vec::new());
-    let mut message = Message {
+    let mut message = ShotMessage {
         from,
         to,
         api: api.name(),

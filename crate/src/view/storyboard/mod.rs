@@ -11,10 +11,11 @@ use std::ops::Range;
 
 use serde::Serialize;
 
-use self::messages::{Message, Round};
+use self::messages::{Round, ShotMessage};
 use self::waits::{Wait, WaitKind};
 use super::observer::history::node_of;
 use super::run::Run;
+use super::story::MarkEvent;
 use super::{Mark, Scene, SceneOptions, StepView, Story};
 use crate::experiment::{Presentation, Role};
 use crate::sim::ReplayDiverged;
@@ -38,7 +39,7 @@ pub struct Shot {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wait: Option<Wait>,
     /// What has arrived or was lost since the previous shot. Those of one round travel together.
-    pub rounds: Vec<Vec<Message>>,
+    pub rounds: Vec<Vec<ShotMessage>>,
     pub scene: Scene,
 }
 
@@ -83,11 +84,15 @@ impl StepEvents<'_> {
 
     /// The marks of these events that are about a card, and not about a topic that is not drawn.
     fn marks(&self, ordinals: Range<u64>) -> impl DoubleEndedIterator<Item = &Mark> {
+        self.marks_with_events(ordinals).map(|(mark, _)| mark)
+    }
+
+    fn marks_with_events(&self, ordinals: Range<u64>) -> impl DoubleEndedIterator<Item = (&Mark, &MarkEvent)> {
         let index = |ordinal| self.story.marks.partition_point(|mark| mark.event < ordinal);
         (index(ordinals.start)..index(ordinals.end)).filter_map(|index| {
             let mark = &self.story.marks[index];
             let is_in_topic = self.story.partition_of(index).is_none_or(|shown| self.draws(&shown.topic));
-            (is_in_topic && self.card(mark.lane).is_some()).then_some(mark)
+            (is_in_topic && self.card(mark.lane).is_some()).then_some((mark, &self.story.mark_events[index]))
         })
     }
 }

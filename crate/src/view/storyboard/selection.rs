@@ -2,6 +2,7 @@
 
 use super::changes::{Change, ChangeKind, Importance, is_fault};
 use super::waits::Wait;
+use crate::sorting::SharedSort;
 
 /// Besides the step's own scene. More do not fit into five seconds.
 const CUTS_MAX: usize = 8;
@@ -58,6 +59,6 @@ pub(super) fn cuts(changes: &[Change], waits: &[Wait], last_event: u64, with_rep
         cuts.extend((0..count).map(|index| events[(2 * index + 1) * events.len() / (2 * count)]));
     }
     cuts.push(last_event);
-    cuts.sort_unstable();
+    cuts.shared_sort();
     cuts
 }

@@ -7,14 +7,14 @@ use serde::Serialize;
 use super::StepEvents;
 use super::changes::{Change, is_fault};
 use crate::experiment::{Client, ClientKind, Role};
-use crate::node::{Command, DeletionReason, Input, Note, TopicPartition, TransitionCause};
+use crate::node::{Command, DeletionReason, GroupState, Input, Note, TopicPartition, TransitionCause};
 use crate::sim::EventKind;
+use crate::sorting::SharedSort;
 use crate::view::observer::history::{Leadership, node_of};
 use crate::view::observer::logs::Metadata;
-use crate::view::quantity::Quantity;
 use crate::view::run::Run;
 use crate::view::session::{SettingKind, setting_keys};
-use crate::view::story::DELIVERED;
+use crate::view::story::{DELIVERED, MarkEvent};
 use crate::view::why::{covers, transitions};
 use crate::view::{Decision, FrameKind, FrameRow, Mark, MarkKind, ShownPartition};
 use crate::wire::{ApiKey, ErrorCode};
@@ -125,12 +125,12 @@ pub(super) fn of(events: &StepEvents<'_>, changes: &[Change], last_decisions: &[
     let decisions = decisions.chain(last_decisions).filter(|decision| decision.at - first_us > PROPAGATION_US_MAX);
     let frames = events.story.frames.iter().filter(|frame| frame.ended.is_some_and(|event| ordinals.contains(&event)));
     let found = (decisions.filter_map(|decision| events.wait_for_decision(decision)))
-        .chain(events.marks(ordinals.clone()).filter_map(|mark| events.wait_for_mark(mark)))
+        .chain(events.marks_with_events(ordinals.clone()).filter_map(|(mark, what)| events.wait_for_mark(mark, what)))
         .chain(frames.filter_map(|frame| events.wait_for_frame(frame)))
         .chain(ordinals.clone().filter_map(|ordinal| events.wait_for_retention(ordinal)));
     let shown_us = |wait: &Wait| wait.until_us - wait.from_us.max(first_us);
     let mut found: Vec<Wait> = found.filter(|wait| shown_us(wait) >= WAIT_US_MIN).collect();
-    found.sort_by_key(|wait| std::cmp::Reverse(shown_us(wait)));
+    found.shared_sort_by_key(|wait| std::cmp::Reverse(shown_us(wait)));
 
     let last_us = events.run.at_event(ordinals.end.saturating_sub(1));
     let instants = || changes.iter().map(|change| change.us);
@@ -189,25 +189,25 @@ impl StepEvents<'_> {
         Some(limit.wait(WaitKind::BrokerHeartbeat, &name, from_us, decision.at))
     }
 
-    fn wait_for_mark(&self, mark: &Mark) -> Option<Wait> {
-        let (own, text) = (self.card(mark.lane)?, self.story.text_of(mark).unwrap_or_default());
+    fn wait_for_mark(&self, mark: &Mark, what: &MarkEvent) -> Option<Wait> {
+        let own = self.card(mark.lane)?;
         let expired = |kind, key| Some(self.client_limit(mark.lane, key)?.expired(kind, own, mark.at));
-        let earlier = || self.marks(0..mark.event).rev();
-        let quantities = mark.quantities();
-        match mark.kind {
-            MarkKind::BatchExpired => expired(WaitKind::Delivery, "delivery.timeout.ms"),
-            MarkKind::BatchRetried if quantities.error_code() == Some(ErrorCode::REQUEST_TIMED_OUT) => {
+        let earlier = || self.marks_with_events(0..mark.event).rev();
+        match what {
+            MarkEvent::BatchExpired { .. } => expired(WaitKind::Delivery, "delivery.timeout.ms"),
+            MarkEvent::BatchRetried { error, .. } if ErrorCode(error.0) == ErrorCode::REQUEST_TIMED_OUT => {
                 expired(WaitKind::Response, "request.timeout.ms")
             }
-            MarkKind::Failed => {
-                let record = |mark: &Mark| mark.quantities().get(Quantity::RecordId);
-                let mut waiting = earlier().filter(|other| other.kind == MarkKind::WaitingForMetadata);
-                let blocked = waiting.find(|other| record(other) == record(mark))?;
+            MarkEvent::Failed { record_id, .. } => {
+                let waiting = MarkEvent::WaitingForMetadata { record_id: Some(*record_id) };
+                let (blocked, _) = earlier().find(|(_, other)| **other == waiting)?;
                 expired(WaitKind::Metadata, "max.block.ms").filter(|wait| blocked.at >= wait.from_us - WAIT_US_MIN)
             }
-            MarkKind::Continued if !self.is_client(mark.lane) => self.wait_for_resumed_follower(mark),
-            MarkKind::SessionTimedOut => {
-                let member = self.lane_named(text)?;
+            MarkEvent::Fault { kind: MarkKind::Continued, .. } if !self.is_client(mark.lane) => {
+                self.wait_for_resumed_follower(mark)
+            }
+            MarkEvent::SessionTimedOut { member: name } => {
+                let member = self.lane_named(name)?;
                 let limit = match self.client_value(member, "group.protocol").as_deref() {
                     _ if self.client(member)?.kind == ClientKind::ShareConsumer => {
                         self.node_limit(Role::Broker, "group.share.session.timeout.ms")?
@@ -215,38 +215,35 @@ impl StepEvents<'_> {
                     Some("consumer") => self.node_limit(Role::Broker, "group.consumer.session.timeout.ms")?,
                     _ => self.client_limit(member, "session.timeout.ms")?,
                 };
-                let wait = limit.expired(WaitKind::MemberHeartbeat, text, mark.at);
+                let wait = limit.expired(WaitKind::MemberHeartbeat, name, mark.at);
                 Some(Wait {
                     from_us: wait.from_us.max(self.last_fault(member, mark.event).map_or(0, |fault| fault.at)),
                     ..wait
                 })
             }
-            MarkKind::MemberLeft | MarkKind::RebalanceTimedOut => {
-                let member = self.lane_named(text)?;
+            MarkEvent::MemberLeft { member: name } | MarkEvent::RebalanceTimedOut { member: name } => {
+                let member = self.lane_named(name)?;
                 let calls = self.story.calls.get(&self.story.lanes.get(member)?.client?)?;
                 let (called, _) = calls.iter().rfind(|(called, _)| *called < mark.event)?;
-                let wait = self.client_limit(member, "max.poll.interval.ms")?.expired(WaitKind::Poll, text, mark.at);
+                let wait = self.client_limit(member, "max.poll.interval.ms")?.expired(WaitKind::Poll, name, mark.at);
                 (self.run.at_event(*called) <= wait.from_us + WAIT_US_MIN).then_some(wait)
             }
-            MarkKind::GroupState
-                if quantities.get(Quantity::Generation) == Some(1) && text.ends_with("CompletingRebalance") =>
-            {
-                let began = earlier().find(|other| other.kind == MarkKind::GroupState)?;
+            MarkEvent::GroupState { state: GroupState::CompletingRebalance, generation: 1, .. } => {
+                let (began, _) = earlier().find(|(_, other)| matches!(other, MarkEvent::GroupState { .. }))?;
                 let limit = self.node_limit(Role::Broker, "group.initial.rebalance.delay.ms")?;
                 (limit.1 > 0 && mark.at - began.at >= limit.us())
                     .then(|| limit.wait(WaitKind::MoreMembers, "", began.at, mark.at))
             }
-            MarkKind::LockExpired => self.wait_for_lock(mark),
-            MarkKind::TransactionTimedOut => {
-                let limit = Limit("transaction.timeout.ms", quantities.get(Quantity::Ms)?);
-                Some(limit.expired(WaitKind::Transaction, text, mark.at))
+            MarkEvent::LockExpired(delivery) => self.wait_for_lock(mark, &delivery.member),
+            MarkEvent::TransactionTimedOut { transactional_id, ms } => {
+                Some(Limit("transaction.timeout.ms", *ms).expired(WaitKind::Transaction, transactional_id, mark.at))
             }
             _ => None,
         }
     }
 
     /// From the acquisition of the records, or the last renewal of their lock.
-    fn wait_for_lock(&self, mark: &Mark) -> Option<Wait> {
+    fn wait_for_lock(&self, mark: &Mark, holder: &str) -> Option<Wait> {
         let transitions = |mark: &Mark| self.run.event(mark.event).into_iter().flat_map(transitions);
         let expired = transitions(mark).find(|transition| transition.cause == TransitionCause::LockExpired)?;
         let (from_us, lock) = self.marks(0..mark.event).rev().find_map(|earlier| {
@@ -254,7 +251,6 @@ impl StepEvents<'_> {
                 transitions(earlier).filter(|of| covers(of, &expired.group, &expired.partition, expired.first_offset));
             Some((earlier.at, same.find_map(|transition| transition.lock)?))
         })?;
-        let (holder, _) = self.story.text_of(mark)?.split_once(" ← ")?;
         Some(Limit("share.record.lock.duration.ms", lock.as_ms() as i64).wait(
             WaitKind::AcquisitionLock,
             holder,
@@ -334,8 +330,11 @@ impl StepEvents<'_> {
 
     /// The lane's latest fault before an event.
     fn last_fault(&self, lane: usize, before: u64) -> Option<&Mark> {
-        let mut faults = self.story.marks.iter().filter(|mark| mark.event < before && is_fault(mark.kind));
-        faults.rfind(|mark| mark.lane == lane || mark.quantities().get(Quantity::PeerLane) == Some(lane as i64))
+        let marks = self.story.marks.iter().zip(&self.story.mark_events);
+        let mut faults = marks.filter(|(mark, _)| mark.event < before && is_fault(mark.kind));
+        let is_peer =
+            |what: &MarkEvent| matches!(what, MarkEvent::Fault { fault, .. } if fault.peer_lane == Some(lane));
+        faults.rfind(|(mark, what)| mark.lane == lane || is_peer(what)).map(|(mark, _)| mark)
     }
 
     fn client(&self, lane: usize) -> Option<&Client> {

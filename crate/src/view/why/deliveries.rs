@@ -1,7 +1,7 @@
 //! A record that a consumer repeated or skipped: compares its deliveries with the commits of the consumer's group.
 
 use super::past::Past;
-use super::{Finding, WhyKind, WhyLink, WhyQuery, WhyReason};
+use super::{Finding, Link, LinkEvent, WhyQuery, WhyReason};
 use crate::client::ConsumerSettings;
 use crate::node::{Command, EffectKind, Input, Note, Observation, RemovalReason, Reply, TopicPartition};
 use crate::runner::ProcessedRecord;
@@ -9,7 +9,6 @@ use crate::sim::{Event, EventKind, Fault, ProcessId};
 use crate::view::observer::consumption::Consumed;
 use crate::view::observer::history::client_of;
 use crate::view::observer::value_text;
-use crate::view::quantity::Quantity;
 
 /// An event in which a client polled or processed the record.
 #[derive(Clone, Copy)]
@@ -48,7 +47,7 @@ pub(super) fn fetched_again(past: &Past<'_>, query: &WhyQuery) -> Option<Finding
                 && client.is_some_and(|client| client.name == *name)
         })
     };
-    let mut fetches = past.events().rev().filter(fetches_record).map(|event| past.link(event, WhyKind::Polled));
+    let mut fetches = past.events().rev().filter(fetches_record).map(|event| past.link(event, LinkEvent::Polled));
     Some(Finding::new(fetches.next()?, WhyReason::FetchedAgain, vec![fetches.next()?]))
 }
 
@@ -71,7 +70,7 @@ pub(super) fn skipped(past: &Past<'_>, client: usize, query: &WhyQuery) -> Optio
     };
     let is_auto_commit_on = consumer.is_auto_commit_on(client);
     let is_automatic = is_auto_commit_on && !between(past, poll.event.id.ordinal, commit.event).any(is_commit_call);
-    let links = vec![past.link(poll.event, WhyKind::Polled), commit];
+    let links = vec![past.link(poll.event, LinkEvent::Polled), commit];
     let reason = WhyReason::CommittedEarly { is_automatic, is_auto_commit_on };
     Some(Finding::new(first_stop(past, poll, u64::MAX)?, reason, links))
 }
@@ -89,15 +88,15 @@ fn command(event: &Event) -> Option<&Command> {
 }
 
 /// The first close or crash of a client from a delivery to event `to`.
-fn first_stop(past: &Past<'_>, delivery: Delivery<'_>, to: u64) -> Option<WhyLink> {
+fn first_stop(past: &Past<'_>, delivery: Delivery<'_>, to: u64) -> Option<Link> {
     first_stop_of(past, delivery.process, delivery.event.id.ordinal, to)
 }
 
-pub(super) fn first_stop_of(past: &Past<'_>, process: ProcessId, from: u64, to: u64) -> Option<WhyLink> {
+pub(super) fn first_stop_of(past: &Past<'_>, process: ProcessId, from: u64, to: u64) -> Option<Link> {
     let mut own = between(past, from, to).filter(|event| event.process() == Some(process));
     own.find_map(|event| match (&event.what, command(event)) {
         (EventKind::Fault(Fault::Kill(_)), _) => past.fault(event),
-        (_, Some(Command::Close { .. })) => Some(past.link(event, WhyKind::Closed)),
+        (_, Some(Command::Close { .. })) => Some(past.link(event, LinkEvent::Closed)),
         _ => None,
     })
 }
@@ -114,7 +113,7 @@ fn processed_again(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<F
         own.flat_map(|of| &of.records).filter(is_queried).map(move |_| Delivery { client, process, event })
     });
     let (second, first) = (deliveries.next()?, deliveries.next()?);
-    let [first_link, second_link] = [first, second].map(|of| past.link_of(process, of.event, WhyKind::Processed));
+    let [first_link, second_link] = [first, second].map(|of| past.link_of(process, of.event, LinkEvent::Processed));
     let fault = first_stop(past, first, second.event.id.ordinal).unwrap_or_else(|| second_link.clone());
     Some(Finding::new(fault, WhyReason::ProcessedTwice, vec![second_link, first_link]))
 }
@@ -151,18 +150,18 @@ impl<'b, 'a> Consumer<'b, 'a> {
     }
 
     /// The link of an event that commits an offset of the partition for the group, outside a transaction or in one.
-    fn commit(&self, event: &Event) -> Option<WhyLink> {
+    fn commit(&self, event: &Event) -> Option<Link> {
         event.notes().find_map(|note| match note {
             Note::OffsetCommitted { group, partition, offset, .. } if self.is_own(group, partition) => {
-                Some(WhyLink { a: *offset, ..self.past.link(event, WhyKind::Committed) })
+                Some(self.past.link(event, LinkEvent::Committed { committed_offset: *offset }))
             }
             _ => None,
         })
     }
 
     /// Whether a committed offset is beyond the record.
-    fn is_covered_by(&self, commit: &WhyLink) -> bool {
-        commit.quantities().get(Quantity::CommittedOffset).is_some_and(|offset| offset > self.offset)
+    fn is_covered_by(&self, commit: &Link) -> bool {
+        matches!(commit.what, LinkEvent::Committed { committed_offset } if committed_offset > self.offset)
     }
 
     fn is_own(&self, group: &str, partition: &TopicPartition) -> bool {
@@ -175,7 +174,7 @@ impl<'b, 'a> Consumer<'b, 'a> {
         // A consumer that lost its partition can process a record after its successor has.
         let &[first, second] = polls[last.saturating_sub(1)..].first_chunk()?;
         let (past, from, to) = (self.past, first.event.id.ordinal, second.event.id.ordinal);
-        let mut links = vec![past.link(second.event, WhyKind::Polled), past.link(first.event, WhyKind::Polled)];
+        let mut links = vec![past.link(second.event, LinkEvent::Polled), past.link(first.event, LinkEvent::Polled)];
         let last_commit = between(past, 0, to).rev().find_map(|event| self.commit(event));
         let end = first_stop(past, first, to);
         let (fault, reason) = if let Some(seek) = self.seek(second, from) {
@@ -186,7 +185,7 @@ impl<'b, 'a> Consumer<'b, 'a> {
         } else {
             links.extend(last_commit.clone());
             let fault = end.or_else(|| self.removal(first, to));
-            let fault = fault.unwrap_or_else(|| past.link(second.event, WhyKind::Rebalanced));
+            let fault = fault.unwrap_or_else(|| past.link(second.event, LinkEvent::Rebalanced));
             let reason = self.uncommitted(first, &fault, last_commit.as_ref())?;
             (fault, reason)
         };
@@ -194,17 +193,17 @@ impl<'b, 'a> Consumer<'b, 'a> {
     }
 
     /// The last seek in the partition from event `from` to a poll, by the process that made that poll.
-    fn seek(&self, poll: Delivery<'_>, from: u64) -> Option<WhyLink> {
+    fn seek(&self, poll: Delivery<'_>, from: u64) -> Option<Link> {
         let own = between(self.past, from, poll.event.id.ordinal).filter(|event| event.process() == Some(poll.process));
         let mut since_start = own.rev().take_while(|event| !matches!(event.what, EventKind::Booted { .. }));
         let seek = since_start.find(
             |event| matches!(command(event), Some(Command::Seek { partition, .. }) if partition == self.partition),
         )?;
-        Some(self.past.link(seek, WhyKind::Sought))
+        Some(self.past.link(seek, LinkEvent::Sought))
     }
 
     /// The event that lowered or deleted a committed offset beyond the record.
-    fn reset(&self, from: u64, to: u64) -> Option<WhyLink> {
+    fn reset(&self, from: u64, to: u64) -> Option<Link> {
         let (mut is_beyond, mut reset) = (false, None);
         for event in between(self.past, from, to) {
             for note in event.notes() {
@@ -218,7 +217,8 @@ impl<'b, 'a> Consumer<'b, 'a> {
                     _ => continue,
                 };
                 if std::mem::replace(&mut is_beyond, offset > self.offset) && !is_beyond {
-                    reset = Some(WhyLink { a: offset, ..self.past.link(event, WhyKind::OffsetReset) });
+                    reset =
+                        Some(self.past.link(event, LinkEvent::OffsetReset { offset: (offset >= 0).then_some(offset) }));
                 }
             }
         }
@@ -236,14 +236,14 @@ impl<'b, 'a> Consumer<'b, 'a> {
     }
 
     /// How a running client lost its membership between a poll and event `to`.
-    fn removal(&self, poll: Delivery<'_>, to: u64) -> Option<WhyLink> {
+    fn removal(&self, poll: Delivery<'_>, to: u64) -> Option<Link> {
         let from = poll.event.id.ordinal;
         let (_, member) = self.membership(poll.client, from)?;
         between(self.past, from, to).find_map(|event| {
             let kind = event.notes().find_map(|note| match note {
                 Note::MemberRemoved { member_id, reason, .. } if member_id == member => Some(match reason {
-                    RemovalReason::SessionTimeout => WhyKind::SessionExpired,
-                    _ => WhyKind::LeftGroup,
+                    RemovalReason::SessionTimeout => LinkEvent::SessionExpired,
+                    _ => LinkEvent::LeftGroup,
                 }),
                 _ => None,
             })?;
@@ -252,7 +252,7 @@ impl<'b, 'a> Consumer<'b, 'a> {
     }
 
     /// Why the group had no offset beyond the record at a fault. `None` if it had committed one.
-    fn uncommitted(&self, poll: Delivery<'_>, fault: &WhyLink, last_commit: Option<&WhyLink>) -> Option<WhyReason> {
+    fn uncommitted(&self, poll: Delivery<'_>, fault: &Link, last_commit: Option<&Link>) -> Option<WhyReason> {
         let (past, from) = (self.past, poll.event.id.ordinal);
         let joined = self.membership(poll.client, from).map(|(group, _)| group);
         if self.group.is_none() || joined.is_some_and(|joined| Some(joined) != self.group.as_deref()) {
@@ -274,7 +274,7 @@ impl<'b, 'a> Consumer<'b, 'a> {
         };
         let idle_us = fault.at - past.at(between(past, from, fault.event).rfind(is_poll)?);
         let interval_ms: i64 = self.setting(poll.client, "max.poll.interval.ms")?.trim().parse().ok()?;
-        Some(if fault.kind == WhyKind::LeftGroup && idle_us / 1000 >= interval_ms {
+        Some(if fault.what == LinkEvent::LeftGroup && idle_us / 1000 >= interval_ms {
             WhyReason::PollIntervalExceeded { interval_ms }
         } else {
             WhyReason::NotCommitted { is_automatic: self.is_auto_commit_on(poll.client) }

@@ -1,7 +1,7 @@
 //! A record that a leader appended and the log no longer has: follows its copies, and finds the election that lost it.
 
 use super::past::{Past, cuts};
-use super::{Finding, WhyKind, WhyLink, WhyReason};
+use super::{Finding, Link, LinkEvent, WhyReason};
 use crate::config::topic_key;
 use crate::node::{Note, Rule, TopicPartition};
 use crate::ordered::BTreeMap;
@@ -33,7 +33,7 @@ struct Election<'a> {
     /// An ElectLeaders request arrived since the election before.
     is_requested: bool,
     /// The last time before it that the ISR shrank under a leader.
-    isr_shrank: Option<WhyLink>,
+    isr_shrank: Option<Link>,
 }
 
 /// A fold over the events of one partition.
@@ -45,13 +45,13 @@ struct Replicas<'b, 'a> {
     copies: BTreeMap<i32, RecordCopy<'a>>,
     leadership: Option<Leadership>,
     last_leader: Option<i32>,
-    isr_shrank: Option<WhyLink>,
+    isr_shrank: Option<Link>,
     is_election_requested: bool,
     /// An election that the new leader has not applied yet.
     pending: Option<Election<'a>>,
     /// The first election since which no leader has had the record, with that leader's copy at the time.
     loss: Option<(Election<'a>, Option<RecordCopy<'a>>)>,
-    links: Vec<WhyLink>,
+    links: Vec<Link>,
 }
 
 /// `None` if no leader appended the record.
@@ -110,7 +110,7 @@ impl<'a> Replicas<'_, 'a> {
                     if partition == name && *log_end <= offset && self.has_copy(node) =>
                 {
                     self.copies.insert(node, RecordCopy::Truncated);
-                    self.links.push(WhyLink { a: *log_end, ..self.past.link(event, WhyKind::Truncated) });
+                    self.links.push(self.past.link(event, LinkEvent::Truncated { log_end_offset: *log_end }));
                 }
                 Note::PartitionChanged { partition, .. } if partition == name => {
                     if let Some(leadership) = Leadership::of(note) {
@@ -142,7 +142,7 @@ impl<'a> Replicas<'_, 'a> {
             return;
         }
         self.copies.insert(node, fault.map_or(RecordCopy::Truncated, RecordCopy::Destroyed));
-        self.links.push(WhyLink { a: log_end, b: torn_bytes as i64, ..self.past.link(event, WhyKind::Recovered) });
+        self.links.push(self.past.link(event, LinkEvent::Recovered { log_end_offset: log_end, bytes: torn_bytes }));
     }
 
     fn change(&mut self, event: &'a Event, new: Leadership) {
@@ -162,9 +162,9 @@ impl<'a> Replicas<'_, 'a> {
                 isr_shrank: self.isr_shrank.take(),
             });
         } else if new.isr.len() != old.isr.len() {
-            let link = self.process(leader).map(|leader| self.past.link_of(leader, event, WhyKind::IsrShrank));
-            let link = link.filter(|_| new.isr.len() < old.isr.len());
-            self.isr_shrank = link.map(|link| WhyLink { a: new.isr.len() as i64, ..link });
+            let what = LinkEvent::IsrShrank { replicas: new.isr.len() };
+            let link = self.process(leader).map(|leader| self.past.link_of(leader, event, what));
+            self.isr_shrank = link.filter(|_| new.isr.len() < old.isr.len());
         }
         self.last_leader = Some(leader);
     }
@@ -175,7 +175,7 @@ impl<'a> Replicas<'_, 'a> {
         } else if self.loss.is_none()
             && let Some(leader) = self.process(election.leader)
         {
-            self.links.push(WhyLink { a: leader_epoch.into(), ..self.past.link_of(leader, event, WhyKind::NewLeader) });
+            self.links.push(self.past.link_of(leader, event, LinkEvent::NewLeader { leader_epoch }));
             let copy = self.copies.get(&election.leader).copied();
             self.loss = Some((election, copy));
         }
@@ -220,7 +220,7 @@ impl<'a> Replicas<'_, 'a> {
     }
 
     /// The last fault of each replica, and the ISR that they left.
-    fn context(&self) -> Vec<WhyLink> {
+    fn context(&self) -> Vec<Link> {
         let (outages, history) = (self.outages(), self.past.observer.history.partitions.get(self.partition));
         let nodes = history.into_iter().flat_map(|history| history.replicas.keys());
         let faults = nodes.filter_map(|node| outages.iter().rfind(|(fault, _)| self.affects(fault, *node)));
@@ -229,7 +229,7 @@ impl<'a> Replicas<'_, 'a> {
     }
 
     /// A record is lost with the election, but its copies stay until their replicas fetch from the new leader.
-    fn upcoming_truncations(&self) -> Vec<WhyLink> {
+    fn upcoming_truncations(&self) -> Vec<Link> {
         let mut holders: Vec<i32> = self.copies.keys().copied().filter(|node| self.has_copy(*node)).collect();
         let (run, mut links) = (self.past.run, Vec::new());
         for event in (run.ordinal()..).map_while(|ordinal| run.event(ordinal)).take_while(|_| self.loss.is_some()) {
@@ -241,14 +241,14 @@ impl<'a> Replicas<'_, 'a> {
                     && let Some(index) = holders.iter().position(|holder| Some(*holder) == node)
                 {
                     holders.remove(index);
-                    links.push(WhyLink { a: *log_end, ..self.past.link(event, WhyKind::WillTruncate) });
+                    links.push(self.past.link(event, LinkEvent::WillTruncate { log_end_offset: *log_end }));
                 }
             }
         }
         links
     }
 
-    fn cause(&self, send: &Send, log: &PartitionLog) -> Option<(WhyLink, WhyReason)> {
+    fn cause(&self, send: &Send, log: &PartitionLog) -> Option<(Link, WhyReason)> {
         let destroyed = self.copies.values().filter_map(|copy| match copy {
             RecordCopy::Destroyed(fault) => Some(*fault),
             _ => None,
@@ -304,13 +304,13 @@ impl<'a> Replicas<'_, 'a> {
     }
 
     /// Why the leader before an election was replaced.
-    fn failover_fault(&self, election: &Election<'_>) -> Option<WhyLink> {
+    fn failover_fault(&self, election: &Election<'_>) -> Option<Link> {
         let previous = election.previous?;
         let outages = self.outages();
         let own = outages.iter().rfind(|(fault, _)| fault.process() == self.process(previous));
         match own.or_else(|| outages.iter().rfind(|(fault, _)| self.affects(fault, previous))) {
             Some((_, event)) => self.past.fault(event),
-            None => Some(self.past.link_of(self.process(previous)?, election.event, WhyKind::LeaderMoved)),
+            None => Some(self.past.link_of(self.process(previous)?, election.event, LinkEvent::LeaderMoved)),
         }
     }
 

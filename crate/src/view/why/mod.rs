@@ -10,7 +10,7 @@ mod shares;
 mod walk;
 
 pub use cause::{Anomaly, WhyQuery, WhyReason};
-pub use link::{WhyKind, WhyLink};
+pub(super) use link::{Link, LinkEvent};
 pub(super) use shares::{covers, transitions};
 
 use self::past::Past;
@@ -18,18 +18,19 @@ use super::RecordMark;
 use super::observer::logs::Presence;
 use super::run::Run;
 use crate::node::Note;
+use crate::sorting::SharedSort;
 
 /// What is known about the state of a record.
 #[derive(Default)]
 pub(super) struct Finding {
     /// The fault, which is also one of the links, and what let it affect the record.
-    pub cause: Option<(WhyLink, WhyReason)>,
+    pub cause: Option<(Link, WhyReason)>,
     /// An effect comes before its causes.
-    pub links: Vec<WhyLink>,
+    pub links: Vec<Link>,
 }
 
 impl Finding {
-    fn new(fault: WhyLink, reason: WhyReason, mut links: Vec<WhyLink>) -> Finding {
+    fn new(fault: Link, reason: WhyReason, mut links: Vec<Link>) -> Finding {
         links.push(fault.clone());
         Finding { cause: Some((fault, reason)), links }
     }
@@ -49,24 +50,24 @@ pub(super) fn explain(run: &Run, query: &WhyQuery) -> Finding {
         cause.get_or_insert((marker, WhyReason::Aborted));
     }
     let mut links = query.record.map(|record| walk::of_record(&past, record)).unwrap_or_default();
-    if let Some((WhyLink { kind: WhyKind::SentByApplication, event, .. }, _)) = cause {
-        links.retain(|link| (link.kind, link.event) != (WhyKind::SendCalled, event));
+    if let Some((Link { what: LinkEvent::SentByApplication, event, .. }, _)) = cause {
+        links.retain(|link| link.event != event || !matches!(link.what, LinkEvent::SendCalled { .. }));
     }
     // A lost request and the callback have separate causes. Any other chain goes back in time.
-    let is_lost_request = matches!(links.first(), Some(WhyLink { kind: WhyKind::FrameLost | WhyKind::FrameCut, .. }));
+    let is_lost_request = matches!(links.first(), Some(Link { what: LinkEvent::FrameLost | LinkEvent::FrameCut, .. }));
     for link in found {
         if !links.contains(&link) {
             links.push(link);
         }
     }
     if !is_lost_request {
-        links.sort_by_key(|link| std::cmp::Reverse(link.event));
+        links.shared_sort_by_key(|link| std::cmp::Reverse(link.event));
     }
     Finding { cause, links }
 }
 
 /// The leader's append of the marker that aborted the record's transaction.
-fn abort_marker(past: &Past<'_>, query: &WhyQuery) -> Option<WhyLink> {
+fn abort_marker(past: &Past<'_>, query: &WhyQuery) -> Option<Link> {
     let (queried, offset) = (query.partition.as_ref()?, query.offset?);
     let log = past.observer.logs().partitions.get(queried)?;
     log.entry_at(offset).filter(|entry| entry.mark == Some(RecordMark::Aborted) && entry.send == query.record)?;
@@ -79,7 +80,7 @@ fn abort_marker(past: &Past<'_>, query: &WhyQuery) -> Option<WhyLink> {
         (partition, *base_offset, *leader_epoch) == position
     };
     let event = past.events().find(|event| event.notes().any(appends_marker))?;
-    Some(WhyLink { a: marker.base_offset(), ..past.link(event, WhyKind::AbortMarker) })
+    Some(past.link(event, LinkEvent::AbortMarker { offset: marker.base_offset() }))
 }
 
 fn diagnose(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {

@@ -1,11 +1,11 @@
 //! The events up to a run's position, the faults among them, and their links.
 
-use super::{WhyKind, WhyLink};
+use super::{Link, LinkEvent};
 use crate::lab::Lab;
 use crate::node::EventId;
 use crate::sim::{Event, EventKind, Events, Fault, ProcessId};
 use crate::view::Story;
-use crate::view::fault::{Appearance, lane_process, parameter};
+use crate::view::fault::{Appearance, FaultEvent, lane_process};
 use crate::view::observer::Observer;
 use crate::view::run::Run;
 
@@ -56,20 +56,22 @@ impl<'a> Past<'a> {
     }
 
     /// A link in the lane of the event's own process.
-    pub fn link(&self, event: &Event, kind: WhyKind) -> WhyLink {
+    pub fn link(&self, event: &Event, what: LinkEvent) -> Link {
         let lane = event.process().and_then(|process| self.lane(process));
-        WhyLink { event: event.id.ordinal, at: self.at(event), lane, kind, a: -1, b: -1, frame: None }
+        Link { event: event.id.ordinal, at: self.at(event), lane, what, frame: None }
     }
 
     /// A link in the lane of the process that the event is about.
-    pub fn link_of(&self, process: ProcessId, event: &Event, kind: WhyKind) -> WhyLink {
-        WhyLink { lane: self.lane(process), ..self.link(event, kind) }
+    pub fn link_of(&self, process: ProcessId, event: &Event, what: LinkEvent) -> Link {
+        Link { lane: self.lane(process), ..self.link(event, what) }
     }
 
     /// The link of an event that begins a fault.
-    pub fn fault(&self, event: &Event) -> Option<WhyLink> {
+    pub fn fault(&self, event: &Event) -> Option<Link> {
         let EventKind::Fault(fault) = &event.what else { return None };
-        let link = self.link(event, Appearance::of(fault).why?);
+        let kind = Appearance::of(fault).why?;
+        let link =
+            self.link(event, LinkEvent::Fault { fault: FaultEvent::of(fault, |process| self.lane(process)), kind });
         let (lane, frame) = match *fault {
             Fault::Frame { write, .. } => {
                 let frame = self.story().frame_of(write);
@@ -77,7 +79,7 @@ impl<'a> Past<'a> {
             }
             _ => (lane_process(fault).and_then(|process| self.lane(process)), None),
         };
-        Some(WhyLink { lane, a: parameter(fault, |process| self.lane(process)), frame, ..link })
+        Some(Link { lane, frame, ..link })
     }
 
     /// The faults of processes and links that were in effect at some time from event `from` to event `to`, oldest first.

@@ -1,10 +1,11 @@
 //! A record that was never appended, or was appended twice or out of order: finds the request that failed.
 
 use super::past::{Past, cuts};
-use super::{Finding, WhyKind, WhyLink, WhyReason};
+use super::{Finding, Link, LinkEvent, WhyReason};
 use crate::node::{EffectKind, Note};
 use crate::sim::{Event, EventKind, Fault, FrameAction, ProcessId, WriteId};
 use crate::view::observer::history::{Append, Send, SendState, Sender};
+use crate::view::story::NamedError;
 use crate::wire::ErrorCode;
 
 /// A Produce request with the record.
@@ -52,7 +53,7 @@ fn attempts<'a>(past: &Past<'a>, send: &Send) -> Option<Vec<Attempt<'a>>> {
 
 impl Attempt<'_> {
     /// The last fault up to event `end` of the request's connection, or else of its ends or the link between them.
-    fn fault(&self, past: &Past<'_>, end: u64) -> Option<WhyLink> {
+    fn fault(&self, past: &Past<'_>, end: u64) -> Option<Link> {
         let story = past.story();
         let id = story.frame_of(self.write)?;
         let request = story.frame(id)?;
@@ -79,13 +80,10 @@ impl Attempt<'_> {
     }
 
     /// Why the producer retried it or gave up. Without that, the fault before event `end`.
-    fn failure(&self, past: &Past<'_>, end: u64) -> Option<WhyLink> {
+    fn failure(&self, past: &Past<'_>, end: u64) -> Option<Link> {
         let Some((event, error_code)) = self.failed else { return self.fault(past, end) };
-        let error = || WhyLink {
-            a: error_code.unwrap_or(ErrorCode::REQUEST_TIMED_OUT.0).into(),
-            ..past.link(event, WhyKind::RequestFailed)
-        };
-        Some(self.fault(past, event.id.ordinal).unwrap_or_else(error))
+        let error = NamedError(error_code.unwrap_or(ErrorCode::REQUEST_TIMED_OUT.0));
+        Some(self.fault(past, event.id.ordinal).unwrap_or_else(|| past.link(event, LinkEvent::RequestFailed { error })))
     }
 }
 
@@ -96,12 +94,12 @@ pub(super) fn never_appended(past: &Past<'_>, send: &Send) -> Option<Finding> {
     let end = past.event(request.ended?)?;
     let rejection = end.notes().find_map(|note| match note {
         Note::Refused { partition, error_code } if Some(partition) == send.partition.as_ref() => {
-            Some(WhyLink { a: (*error_code).into(), ..past.link(end, WhyKind::RequestFailed) })
+            Some(past.link(end, LinkEvent::RequestFailed { error: NamedError(*error_code) }))
         }
         _ => None,
     });
     let fault = rejection.or_else(|| attempt.fault(past, end.id.ordinal));
-    let fault = fault.unwrap_or_else(|| past.link_of(attempt.producer, end, WhyKind::Disconnected));
+    let fault = fault.unwrap_or_else(|| past.link_of(attempt.producer, end, LinkEvent::Disconnected));
     Some(Finding::new(fault, WhyReason::NeverAppended, Vec::new()))
 }
 
@@ -131,7 +129,7 @@ fn is_idempotent(past: &Past<'_>, send: &Send, offset: i64) -> Option<bool> {
 fn retried_separately(past: &Past<'_>, send: &Send, copy: &Append) -> Option<Finding> {
     let original = past.observer.history.sends.get(send.original).filter(|original| original.id != send.id)?;
     if send.observed_id.is_some() && original.state == SendState::Acknowledged {
-        let retry = past.link(past.event(past.story().record(send.id)?.sent)?, WhyKind::SentByApplication);
+        let retry = past.link(past.event(past.story().record(send.id)?.sent)?, LinkEvent::SentByApplication);
         return Some(Finding::new(retry, WhyReason::RetriedAfterAcknowledgement, Vec::new()));
     }
     let fault = attempts(past, original)?.pop()?.failure(past, copy.event)?;
@@ -160,10 +158,10 @@ fn sent_twice(past: &Past<'_>, send: &Send) -> Option<Finding> {
     };
     let fault = match crash {
         // A producer that belongs to a consumer's program crashes with it.
-        Some(crash) => WhyLink { lane: past.lane(*past.lab().clients().get(owner)?), ..crash },
-        None => past.link(second, WhyKind::SentByApplication),
+        Some(crash) => Link { lane: past.lane(*past.lab().clients().get(owner)?), ..crash },
+        None => past.link(second, LinkEvent::SentByApplication),
     };
-    Some(Finding::new(fault, reason, vec![past.link(first, WhyKind::SendCalled)]))
+    Some(Finding::new(fault, reason, vec![past.link(first, LinkEvent::SendCalled { record_id: None })]))
 }
 
 /// The record at `offset`, which follows one that was sent later.

@@ -2,7 +2,7 @@
 
 use super::deliveries::first_stop_of;
 use super::past::Past;
-use super::{Finding, WhyKind, WhyLink, WhyQuery, WhyReason};
+use super::{Finding, Link, LinkEvent, WhyQuery, WhyReason};
 use crate::node::{AcknowledgeType, Note, RecordState, ShareTransition, TopicPartition, TransitionCause};
 use crate::sim::Event;
 
@@ -48,11 +48,11 @@ fn deliveries(past: &Past<'_>, group: &str, partition: &TopicPartition, offset: 
                     if *leader_epoch < 0 && !chain.finding.links.is_empty() {
                         chain.finding.cause = None;
                         chain.release(
-                            WhyLink { a: *start_offset, ..past.link(event, WhyKind::StartOffsetReset) },
+                            past.link(event, LinkEvent::StartOffsetReset { offset: *start_offset }),
                             WhyReason::StartOffsetReset,
                         );
                     } else if chain.acquired_in.is_some() {
-                        chain.release(past.link(event, WhyKind::ShareStateLoaded), WhyReason::LockNotStored);
+                        chain.release(past.link(event, LinkEvent::ShareStateLoaded), WhyReason::LockNotStored);
                     }
                 }
                 _ => {}
@@ -71,33 +71,41 @@ struct Chain {
     /// The event of the current acquisition.
     acquired_in: Option<u64>,
     /// Why the record is available again. The next acquisition makes it the cause.
-    released: Option<(WhyLink, WhyReason)>,
+    released: Option<(Link, WhyReason)>,
 }
 
 impl Chain {
-    fn release(&mut self, link: WhyLink, reason: WhyReason) {
+    fn release(&mut self, link: Link, reason: WhyReason) {
         self.finding.links.push(link.clone());
         (self.acquired_in, self.released) = (None, Some((link, reason)));
     }
 
     fn add(&mut self, past: &Past<'_>, event: &Event, transition: &ShareTransition) {
-        let (kind, reason) = match transition.cause {
-            TransitionCause::Fetched => (WhyKind::Acquired, None),
-            TransitionCause::Acknowledged(AcknowledgeType::Accept) => (WhyKind::Accepted, None),
-            TransitionCause::Acknowledged(AcknowledgeType::Release) => (WhyKind::Released, Some(WhyReason::Released)),
-            TransitionCause::Acknowledged(AcknowledgeType::Reject) => (WhyKind::Rejected, Some(WhyReason::Rejected)),
-            TransitionCause::LockExpired => (WhyKind::LockExpired, Some(WhyReason::LockExpired)),
-            TransitionCause::SessionClosed => (WhyKind::ShareSessionClosed, Some(WhyReason::ShareSessionClosed)),
+        let delivery_count = transition.delivery_count;
+        let (what, reason) = match transition.cause {
+            TransitionCause::Fetched => (LinkEvent::Acquired { delivery_count }, None),
+            TransitionCause::Acknowledged(AcknowledgeType::Accept) => (LinkEvent::Accepted { delivery_count }, None),
+            TransitionCause::Acknowledged(AcknowledgeType::Release) => {
+                (LinkEvent::Released { delivery_count }, Some(WhyReason::Released))
+            }
+            TransitionCause::Acknowledged(AcknowledgeType::Reject) => {
+                (LinkEvent::Rejected { delivery_count }, Some(WhyReason::Rejected))
+            }
+            TransitionCause::LockExpired => (LinkEvent::LockExpired { delivery_count }, Some(WhyReason::LockExpired)),
+            TransitionCause::SessionClosed => {
+                (LinkEvent::ShareSessionClosed { delivery_count }, Some(WhyReason::ShareSessionClosed))
+            }
             TransitionCause::Acknowledged(AcknowledgeType::Renew) | TransitionCause::Loaded | TransitionCause::Gap => {
                 return;
             }
         };
-        let (process, deliveries) =
-            (past.observer.history.shares.process_of(&transition.member_id), transition.delivery_count);
+        let is_acquired = transition.cause == TransitionCause::Fetched;
+        let process = past.observer.history.shares.process_of(&transition.member_id);
         let lane = process.and_then(|process| past.lane(process));
-        let link = WhyLink { a: deliveries.into(), lane, ..past.link(event, kind) };
-        let acquired_in = std::mem::replace(&mut self.acquired_in, (kind == WhyKind::Acquired).then_some(link.event));
-        let is_unacknowledged = matches!(kind, WhyKind::LockExpired | WhyKind::ShareSessionClosed);
+        let link = Link { lane, ..past.link(event, what) };
+        let acquired_in = std::mem::replace(&mut self.acquired_in, is_acquired.then_some(link.event));
+        let is_unacknowledged =
+            matches!(transition.cause, TransitionCause::LockExpired | TransitionCause::SessionClosed);
         let stop = process
             .zip(acquired_in)
             .filter(|_| is_unacknowledged)
@@ -107,10 +115,10 @@ impl Chain {
         match reason {
             Some(WhyReason::Rejected) => self.finding.cause = Some((fault, WhyReason::Rejected)),
             Some(_) if transition.state == RecordState::Archived => {
-                self.finding.cause = Some((fault, WhyReason::DeliveryLimit { deliveries }))
+                self.finding.cause = Some((fault, WhyReason::DeliveryLimit { deliveries: delivery_count }))
             }
             Some(reason) => self.released = Some((fault, reason)),
-            None if kind == WhyKind::Acquired => self.finding.cause = self.released.take(),
+            None if is_acquired => self.finding.cause = self.released.take(),
             None => {}
         }
     }

@@ -1,7 +1,7 @@
 //! Traverses the causes of a record's append, callback or lost request.
 
 use super::past::Past;
-use super::{WhyKind, WhyLink};
+use super::{Link, LinkEvent};
 use crate::node::{EffectKind, EventId, Input, Note, Reply};
 use crate::ordered::BTreeSet;
 use crate::sim::{Event, EventKind, Events, LostWhy, causes};
@@ -16,20 +16,20 @@ struct Walk<'b, 'a> {
     record: &'a RecordStory,
     index: usize,
     seen: BTreeSet<EventId>,
-    links: Vec<WhyLink>,
+    links: Vec<Link>,
 }
 
 /// The links of a send, and of the other sends in which a real client tried the same record.
-pub(super) fn of_record(past: &Past<'_>, index: usize) -> Vec<WhyLink> {
+pub(super) fn of_record(past: &Past<'_>, index: usize) -> Vec<Link> {
     let sends = &past.observer.history.sends;
     let Some(own) = sends.get(index).filter(|send| send.observed_id.is_some()) else { return of_send(past, index) };
     let mut links = Vec::new();
     for send in sends.recent().iter().rev().filter(|send| send.original == own.original) {
         for link in of_send(past, send.id) {
-            match link.kind {
-                WhyKind::Failed if send.is_extra_attempt => {}
-                WhyKind::SendCalled if send.id != send.original => {
-                    links.push(WhyLink { kind: WhyKind::SentByApplication, a: -1, ..link })
+            match link.what {
+                LinkEvent::Failed { .. } if send.is_extra_attempt => {}
+                LinkEvent::SendCalled { .. } if send.id != send.original => {
+                    links.push(Link { what: LinkEvent::SentByApplication, ..link })
                 }
                 _ => links.push(link),
             }
@@ -39,7 +39,7 @@ pub(super) fn of_record(past: &Past<'_>, index: usize) -> Vec<WhyLink> {
 }
 
 /// The causes of a send's appends and of its callback, or before that of the loss of its last request.
-fn of_send(past: &Past<'_>, index: usize) -> Vec<WhyLink> {
+fn of_send(past: &Past<'_>, index: usize) -> Vec<Link> {
     let story = past.story();
     let Some(record) = story.record(index) else { return Vec::new() };
     let lost = record.lost.filter(|_| record.landings.is_empty());
@@ -64,7 +64,7 @@ impl Walk<'_, '_> {
         let before = self.links.len();
         self.add_links(event);
         let added = self.links.get(before..).unwrap_or_default();
-        if added.iter().any(|link| link.kind == WhyKind::SendCalled) {
+        if added.iter().any(|link| matches!(link.what, LinkEvent::SendCalled { .. })) {
             return;
         }
         let unrelated = if added.is_empty() { unrelated + 1 } else { 0 };
@@ -84,12 +84,12 @@ impl Walk<'_, '_> {
     fn is_about_record(&self, effect: &EffectKind) -> bool {
         match effect {
             EffectKind::Reply(call, Reply::Acked(_) | Reply::Failed(_) | Reply::Threw(_)) => *call == self.record.call,
-            _ => self.appended_at(effect).is_some(),
+            _ => self.append(effect).is_some(),
         }
     }
 
-    /// If an effect appends the record: its offset, and the index of its partition.
-    fn appended_at(&self, effect: &EffectKind) -> Option<(i64, i64)> {
+    /// If an effect appends the record.
+    fn append(&self, effect: &EffectKind) -> Option<LinkEvent> {
         let EffectKind::Note(Note::Appended { partition, base_offset, last_offset, .. }) = effect else { return None };
         let index = self.record.partition?;
         self.story
@@ -97,57 +97,59 @@ impl Walk<'_, '_> {
             .get(index)
             .filter(|own| own.topic == partition.topic && own.partition == partition.partition)?;
         let mut offsets = self.record.landings.iter().map(|landing| landing.offset);
-        Some((offsets.find(|offset| (*base_offset..=*last_offset).contains(offset))?, index as i64))
+        let offset = offsets.find(|offset| (*base_offset..=*last_offset).contains(offset))?;
+        Some(LinkEvent::Appended { offset, partition_index: index })
     }
 
     fn add_links(&mut self, event: &Event) {
-        let (record, ordinal) = (self.index as i64, event.id.ordinal);
+        let (record_id, ordinal) = (self.index, event.id.ordinal);
         let lane = event.process().and_then(|process| self.past.lane(process));
         let sender = lane == Some(self.record.lane);
         if let Some((ok, offset)) = self.record.ok
             && ok == ordinal
         {
-            self.link(event, lane, WhyKind::Ok, (record, offset), None);
+            self.link(event, lane, LinkEvent::Ok { record_id, offset: (offset >= 0).then_some(offset) }, None);
         }
-        if let Some((failed, text)) = self.record.failed
+        if let Some((failed, text_id)) = self.record.failed
             && failed == ordinal
         {
-            self.link(event, lane, WhyKind::Failed, (record, text as i64), None);
+            let exception = self.story.string(text_id as i64).unwrap_or_default().to_owned();
+            self.link(event, lane, LinkEvent::Failed { record_id, exception, text_id }, None);
         }
         match &event.what {
             EventKind::Lost { write, why, .. } => {
-                let kind = if *why == LostWhy::Cut { WhyKind::FrameCut } else { WhyKind::FrameLost };
-                self.link(event, lane, kind, (-1, -1), self.story.frame_written(*write));
+                let what = if *why == LostWhy::Cut { LinkEvent::FrameCut } else { LinkEvent::FrameLost };
+                self.link(event, lane, what, self.story.frame_written(*write));
             }
             EventKind::Fault(_) => self.links.extend(self.past.fault(event)),
             EventKind::Handled { input, effects, .. } => {
                 for effect in effects {
-                    if let Some(position) = self.appended_at(&effect.kind) {
-                        self.link(event, lane, WhyKind::Appended, position, None);
+                    if let Some(append) = self.append(&effect.kind) {
+                        self.link(event, lane, append, None);
                     }
                     match &effect.kind {
                         EffectKind::Note(Note::BatchExpired { records, age_ms, .. }) if sender => {
-                            self.link(event, lane, WhyKind::Timeout, (i64::from(*records), *age_ms), None);
+                            self.link(event, lane, LinkEvent::Timeout { records: *records, ms: *age_ms }, None);
                         }
                         EffectKind::Note(Note::WaitingForMetadata { call, .. }) if *call == self.record.call => {
-                            self.link(event, lane, WhyKind::WaitingForMetadata, (record, -1), None);
+                            self.link(event, lane, LinkEvent::WaitingForMetadata { record_id }, None);
                         }
                         _ => {}
                     }
                 }
                 self.sent(event, lane);
                 if ordinal == self.record.sent {
-                    self.link(event, lane, WhyKind::SendCalled, (record, -1), None);
+                    self.link(event, lane, LinkEvent::SendCalled { record_id: Some(record_id) }, None);
                 }
                 // The input comes last, because it caused the event's effects.
-                let kind = match input {
-                    Input::Written { .. } => WhyKind::Written,
-                    Input::Bytes { .. } => WhyKind::FrameDelivered,
+                let what = match input {
+                    Input::Written { .. } => LinkEvent::Written,
+                    Input::Bytes { .. } => LinkEvent::FrameDelivered,
                     _ => return,
                 };
                 let frame = event.cause.and_then(|write| self.story.frame_written(write));
                 if let Some(frame) = frame.filter(|frame| self.concerns(*frame)) {
-                    self.link(event, lane, kind, (-1, -1), Some(frame));
+                    self.link(event, lane, what, Some(frame));
                 }
             }
             _ => {}
@@ -170,13 +172,13 @@ impl Walk<'_, '_> {
         let carries = |frame: &FrameRow| frame.event == event.id.ordinal && self.carries(frame);
         let frame = self.story.numbered_frames().find(|(_, frame)| carries(frame)).map(|(id, _)| id);
         if frame.is_some() {
-            self.link(event, lane, WhyKind::FrameSent, (-1, -1), frame);
+            self.link(event, lane, LinkEvent::FrameSent, frame);
         }
     }
 
     /// If no process handled the event, as for a lost frame, the link's lane is the frame's destination.
-    fn link(&mut self, event: &Event, lane: Option<usize>, kind: WhyKind, (a, b): (i64, i64), frame: Option<usize>) {
+    fn link(&mut self, event: &Event, lane: Option<usize>, what: LinkEvent, frame: Option<usize>) {
         let lane = lane.or_else(|| Some(self.story.frame(frame?)?.to));
-        self.links.push(WhyLink { lane, a, b, frame, ..self.past.link(event, kind) });
+        self.links.push(Link { lane, frame, ..self.past.link(event, what) });
     }
 }

@@ -6,12 +6,13 @@ import { property } from "lit/decorators.js";
 import { clientLabels, fixSpacing } from "../../client-labels.js";
 import { customElement } from "../../custom-element.js";
 import { experimentNames } from "../../engine/assets.js";
-import type { Checks, LessonInfo } from "../../engine/index.js";
+import type { Checks, LessonInfo, Violation, ViolationEvent } from "../../engine/index.js";
 import { grouped, seconds, signed } from "../../format.js";
 import { command } from "../../lab/commands.js";
 import { areRecorded } from "../../lab/recorded.js";
 import { checksMessages } from "../../messages/checks.js";
 import type { Language } from "../../messages/language.js";
+import { textOf } from "../../messages/marks.js";
 import { shared } from "../../theme.js";
 
 type Fact = Checks["facts"][number];
@@ -136,10 +137,13 @@ export class StepChecks extends LitElement {
             html`<button class="link" @click=${() => command(this, { do: "seek-event", event: violation.event })}>
                 ${seconds(violation.us)}
               </button>
-              ${text.violation[violation.kind](violation)}`,
+              ${textOf<ViolationEvent, Violation>(text.violation, violation.what, violation)}`,
         ),
       )}
-      ${section(text.failures, checks.failures)}
+      ${section(
+        text.failures,
+        checks.failures.map((failure) => failure[this.language]),
+      )}
       <h4>${text.commands}</h4>
       <dl class="commands">${this.#commands()}</dl>
       <dl class="values identity">${term(text.seed, this.seed)} ${term(text.hash, this.hash)}</dl>
@@ -152,7 +156,7 @@ export class StepChecks extends LitElement {
       <div class="claim"><span>${fact.text[this.language]}</span>${this.#verdict(fact)}</div>
       <dl class="values">
         ${term(text.value, fact.value === undefined ? text.pending : this.#format(fact.value, fact))}
-        ${fact.expected ? term(fact.kind === "timing" ? text.recorded : text.expected, this.#format(parseExpected(fact.expected), fact)) : nothing}
+        ${fact.expected !== "" ? term(fact.kind === "timing" ? text.recorded : text.expected, this.#format(fact.expected, fact)) : nothing}
         ${fact.book === undefined ? nothing : term(text.book, this.#format(fact.book, fact))}
       </dl>
     </li>`;
@@ -204,12 +208,6 @@ function section(heading: string, items: (TemplateResult | string)[]): TemplateR
     <ul>
       ${items.map((item) => html`<li>${item}</li>`)}
     </ul>`;
-}
-
-/** An expected value arrives as text. A number or a boolean is formatted like the measured value. */
-function parseExpected(expected: string): string | number | boolean {
-  if (expected === "true" || expected === "false") return expected === "true";
-  return /^-?\d{1,15}$/.test(expected) ? Number(expected) : expected;
 }
 
 function shellQuoted(word: string): string {

@@ -151,7 +151,7 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
     ${picture.live && shares?.held(client, picture)} ${picture.live?.clientControls(client)}
     ${picture.live?.clientBody?.(client, picture) ?? lists.map(([list, records]) => recordList(client, list, records, picture))}
     ${network ? html`<p class="problem">${text.network(network.api, network.response, network.fault)}</p>` : nothing}
-    ${error ? html`<p class="problem mono" title=${error}>${breakable(error.replace(/:.*/s, ""))}</p>` : nothing}
+    ${error ? html`<p class="problem mono" title=${error}>${breakable(error)}</p>` : nothing}
   </div>`;
 }
 

@@ -18,7 +18,7 @@ export function partitionNames(partitions: TopicPartition[]): string {
   return names.join(", ");
 }
 
-export const consumes = (role: ClientRole): boolean => role.endsWith("consumer");
+export const consumes = (role: ClientRole): boolean => role === "consumer" || role === "share-consumer";
 
 export function isMarker({ mark }: RecordView): boolean {
   return mark === "commit-marker" || mark === "abort-marker";

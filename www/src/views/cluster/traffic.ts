@@ -4,7 +4,7 @@ import { html, nothing, type TemplateResult } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 
 import { clientLabels, fixSpacing } from "../../client-labels.js";
-import type { LessonInfo, Message, Wait, WaitKind } from "../../engine/index.js";
+import type { LessonInfo, ShotMessage, Wait, WaitKind } from "../../engine/index.js";
 import { elapsed } from "../../format.js";
 import { fails, type Phase } from "../../lab/step-animation.js";
 import type { Language } from "../../messages/language.js";
@@ -24,7 +24,7 @@ const WITHOUT_CLIENT: WaitKind[] = ["broker-heartbeat", "follower", "transaction
 export function traffic(phase: Phase | undefined, { cells, clients }: LessonInfo, language: Language): unknown {
   if (!phase) return nothing;
   const text = trafficMessages[language];
-  const message = (shown: Message): TemplateResult => {
+  const message = (shown: ShotMessage): TemplateResult => {
     const { api, isResponse, records, moreRecords, error, isLost, isUnread } = shown;
     return html`<i class="path ${fails(shown) ? "failed" : ""}"></i>
       <p class="message ${isResponse ? "response" : ""} ${fails(shown) ? "failed" : ""}">
@@ -94,7 +94,7 @@ export function moveTraffic(root: ParentNode, { messages = [], wait, ms }: Phase
 }
 
 /** The log of the message's partition if the card has several, or else the card. */
-function endOf(root: ParentNode, name: string, { records }: Message): Element | undefined {
+function endOf(root: ParentNode, name: string, { records }: ShotMessage): Element | undefined {
   const [card] = shapesIn(root, shape.card(name));
   const [only, ...others] = new Set(records.map(({ partition }) => partition && shape.partition(partition)));
   if (!card || !only || others.length > 0 || card.querySelectorAll(".strip[data-shape]").length < 2) return card;

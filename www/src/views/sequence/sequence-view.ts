@@ -5,13 +5,11 @@ import { LitElement, html, nothing, svg, type PropertyValues, type SVGTemplateRe
 import { property, query, state } from "lit/decorators.js";
 import { repeat } from "lit/directives/repeat.js";
 
-import { isFailure, laneName, markFacts, markSentence, type MarkRun } from "../../captions.js";
-import { fixSpacing } from "../../client-labels.js";
+import { isFailure, laneName, markSentence, markText, type MarkRun } from "../../captions.js";
 import { customElement } from "../../custom-element.js";
 import type { Position, SequenceView, Session, StepFrame, TimelineInfo } from "../../engine/index.js";
 import { clock, duration, seconds } from "../../format.js";
 import { command } from "../../lab/commands.js";
-import { faultMessages } from "../../messages/faults.js";
 import type { Language } from "../../messages/language.js";
 import { sequenceMessages } from "../../messages/sequence.js";
 import { shared } from "../../theme.js";
@@ -145,7 +143,8 @@ export class StepSequence extends LitElement {
     const view = this.session?.sequence(fromUs, fold) ?? this.stored;
     if (!view) return;
     const partitions = new Set(view.marks.flatMap(({ partition }) => partition ?? []));
-    this.#hasSeveralPartitions ||= partitions.size > 1 || [...partitions].some((name) => !name.endsWith("-0"));
+    this.#hasSeveralPartitions ||=
+      partitions.size > 1 || view.marks.some(({ partitionNumber = 0 }) => partitionNumber > 0);
 
     this.#columns = placeColumns(timeline.lanes, view.us, fold, this.#axisWidth, this.width);
     const shown = new Set(this.#columns.flatMap(({ lanes }) => lanes));
@@ -167,9 +166,8 @@ export class StepSequence extends LitElement {
 
   #markLabel(run: MarkRun): string {
     const text = sequenceMessages[this.language];
-    const { kind, verb, partition } = run.first;
-    const message = verb ? faultMessages[verb][this.language].label : text.mark[kind];
-    const label = fixSpacing(message?.(markFacts(run, this.timeline, this.language)) ?? "");
+    const { partition } = run.first;
+    const label = markText(run, text.mark, "label", this.timeline, this.language);
     return partition && this.#hasSeveralPartitions ? text.inPartition(partition, label) : label;
   }
 

@@ -2,9 +2,10 @@
 
 import { laneName, quoted } from "../../captions.js";
 import { clientLabels, fixSpacing } from "../../client-labels.js";
-import type { TimelineInfo, WhyCause, WhyStep } from "../../engine/index.js";
+import type { LinkEvent, TimelineInfo, WhyCause, WhyStep } from "../../engine/index.js";
 import { faultMessages } from "../../messages/faults.js";
 import type { Language } from "../../messages/language.js";
+import { textOf } from "../../messages/marks.js";
 import { whyMessages, type Facts, type Link } from "../../messages/why.js";
 
 type Kind = WhyStep["kind"];
@@ -47,26 +48,27 @@ export function connective(
 }
 
 export function linkText(step: WhyStep, context: Context): string {
-  return step.verb === "cut-after" ? whyMessages[context.language].cutScheduled : clauseOf(step, context);
+  return step.what.type === "fault" && step.what.fault.verb === "cut-after"
+    ? whyMessages[context.language].cutScheduled
+    : clauseOf(step, context);
 }
 
 function clauseOf(step: WhyStep, { timeline, label, language }: Context): string {
-  const { kind, verb, detail, quantities } = step;
+  const { kind, what } = step;
+  const fault = what.type === "fault" ? what.fault : undefined;
   const lane = step.lane ?? -1;
   const link: Link = {
-    ...quantities,
     kind,
-    detail,
     partition: step.partition ?? "",
     who: step.client ?? laneName(timeline, lane, language),
-    peer: laneName(timeline, quantities.peerLane ?? -1, language),
+    peer: laneName(timeline, fault?.peerLane ?? -1, language),
     isClient: timeline.lanes[lane]?.kind === "client",
     value: quoted(label),
   };
+  if (fault) return fixSpacing(faultMessages[fault.verb][language].why?.({ ...link, ...fault }) ?? "");
   const text = whyMessages[language];
-  const ofRealClient = timeline.lanes[lane]?.real ? text.realLink[kind] : undefined;
-  const clause = verb ? faultMessages[verb][language].why : (ofRealClient ?? text.link[kind]);
-  return fixSpacing(clause?.(link) ?? "");
+  const clauses = timeline.lanes[lane]?.real ? { ...text.link, ...text.realLink } : text.link;
+  return fixSpacing(textOf<LinkEvent, Link>(clauses, what, link));
 }
 
 const escapeMarkup = (text: string): string => text.replace(/[\\*`]/g, "\\$&");

@@ -5,6 +5,7 @@ use super::{History, SendState, Sender};
 use crate::node::{CallId, EffectKind, Input, Note, Observation, ProducerRecord};
 use crate::ordered::BTreeMap;
 use crate::sim::{Cause, Event, EventKind, ProcessId, WriteId};
+use crate::sorting::SharedSort;
 use crate::view::story::sent_bytes;
 use crate::wire::RequestFrame;
 use crate::wire::frame::without_prefix;
@@ -66,7 +67,7 @@ impl History {
                     let is_ok = matches!(note, Note::BatchCompleted { .. });
                     self.sends
                         .set_pending_state(&sends, if is_ok { SendState::Acknowledged } else { SendState::Failed });
-                    sends.sort_unstable();
+                    sends.shared_sort();
                     terminal.sends.retain(|_, id| sends.binary_search(id).is_err());
                 }
                 Note::Observed(Observation::Batch { client, batch, records, .. }) => {

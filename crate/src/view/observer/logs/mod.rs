@@ -10,6 +10,7 @@ use crate::lab::Lab;
 use crate::metadata::PartitionRegistration;
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
+use crate::sorting::SharedSort;
 use crate::view::RecordMark;
 use crate::view::state::servers;
 
@@ -84,8 +85,8 @@ impl Metadata {
         let candidates =
             known.and_then(|known| known.leadership.clone()).into_iter().chain(registration.map(leadership));
         let mut leadership = candidates.max_by_key(|leadership| leadership.partition_epoch)?;
-        leadership.isr.sort_unstable();
-        leadership.elr.sort_unstable();
+        leadership.isr.shared_sort();
+        leadership.elr.shared_sort();
         let replicas = match registration {
             Some(registration) => registration.replicas.clone(),
             None => known?.replicas.keys().copied().collect(),

@@ -1,0 +1,83 @@
+## Mistakes in a lesson that only a run shows
+
+narration-step = step { $number }: { $problem }
+narration-key = `{ $key }`: { $problem }
+narration-never-reached = never reached: its `when` does not hold at any event after the previous step
+narration-check-part = part { $number } of `check`
+narration-comparison-false = { $part } does not hold: left is { $left }, right is { $right }
+narration-check-false = { $part } does not hold: it is { $value }
+narration-no-value = no value
+narration-empty-placeholder = placeholder { $number } of `text.{ $language }` has no value
+narration-no-answer = the question's `answer` has no value
+narration-answer-not-a-choice = the question's `answer` is { $value }, which is not one of its choices
+narration-no-partition = the broker has no such partition
+narration-no-file = there is no file `{ $name }`
+narration-no-batch = no batch holds offset { $offset }
+narration-no-field = there is no field `{ $name }`
+narration-request = { $api } request
+narration-response = { $api } response
+narration-no-frame = no such { $name } has been sent between clients and nodes in focus
+narration-no-bytes = the bytes of the { $name } are not available
+narration-no-frame-field = the { $name } has no field `{ $path }`
+
+## A value in a step's text
+
+narration-empty-list = none
+
+## Runs
+
+run-program-cut-off = it did not finish within the time limit of { $seconds } s
+run-logs-too-large = The simulation stopped because the brokers' logs exceed { $megabytes } MB. To continue, lower retention.bytes or delete a topic, or start a new playground.
+run-too-many-files = The simulation stopped because the brokers have more than { $limit } files. To continue, use fewer partitions or larger segments, or start a new playground.
+run-too-many-sends = The simulation stopped because more than { $limit } sends are waiting for a response. To continue, send fewer records, or start a new playground.
+
+## Sessions, their settings and share links
+
+session-not-ready = the run is not ready: call work() until it reports `ready`
+session-unknown-branch = there is no branch { $id }: use an id from branches()
+session-unknown-file = there is no file `{ $name }`: use a name from files()
+session-unknown-frame = this run has no frame `{ $name }` that a fault can affect
+session-span-too-long = a frame fault of { $span } µs is too long: the limit is { $limit } µs
+session-no-bytes = there are no bytes to show
+session-too-many-actions = a scenario is limited to { $limit } actions: undo some, or start again
+session-action-too-late = actions are limited to the first { $hours } hours of a run: rewind, or start again
+session-no-recording = this session has no recording
+session-recording-read-only = a recording cannot be changed
+session-recording-damaged = this recording is damaged, or was made by another build of steplog than this page
+setting-of-brokers = brokers
+setting-unknown-topic = there is no such topic
+setting-unknown-node = there is no such node
+link-unknown-action = it is not an action that this version knows for this experiment
+link-no-counterpart = it has no counterpart in this run
+
+## `steplog explain`
+
+explain-problems = { $count ->
+    [one] { $count } problem
+   *[other] { $count } problems
+    }
+explain-program-failed = the program of { $client } failed: { $reason }
+
+## `steplog run`. A place is `report-at-line`, or empty.
+
+report-warning = warning: { $warning }
+report-more-lines = … { $count } more lines (--full shows them)
+report-unsupported-mode = { $name } does not support the run mode `{ $mode }`: { $reason }
+report-at-line = {" "}at line { $line } of its program (`{ $text }`)
+report-client-failed = client { $client } failed{ $place }: { $reason }
+report-client-unfinished = client { $client } did not finish: it is still{ $place }
+report-time-limit = the run was cut off at the time limit of { $limit }; if it needs longer, raise the limit, e.g. --time-limit { $longer }s
+report-starts-at-latest = client { $client } gets no record from before its group's first fetch; for those, run `alter_config(group { $group }, share.auto.offset.reset=earliest)` in an admin client
+report-missing-flush = client { $client } still had { $pending } of { $total } sends pending when the run ended, which are neither `ok` nor `failed`; end its program with `flush`
+report-early-drain = client { $client } drains { $topic } without waiting for client { $sender }, so records that arrive later count as `lost`; add `wait for { $sender }` before `drain`
+report-fault-missed = fault { $number } never began: { $why }
+report-fault-too-late = it is due at { $due }, but the run ended at { $end }; add a `wait` to a program
+report-fault-no-frame = no frame matched it
+report-fault-no-node = its `node` did not name a node of the cluster
+report-fault-never-true = its `when` was not true before the programs finished, or its `node` had no value
+report-fact-omits-sends = fact `{ $name }` leaves out the sends of `repeat forever`; to measure them, give the loop a count or an `until`
+report-fact-no-value = fact `{ $name }` has no value: { $why }
+report-ambiguous-sends = several sends to { $topic } have the value { $value }, and their records cannot be told apart; use distinct values, e.g. v{"{"}i{"}"}
+report-needs-drain = it needs the log's records; add a consumer whose program calls drain(TOPIC)
+report-no-sends = no send was measured
+report-did-not-happen = it uses something that did not happen, such as the first of an empty list

@@ -1,0 +1,80 @@
+## Mistakes in a lesson that only a run shows
+
+narration-step = 第 { $number } 步：{ $problem }
+narration-key = `{ $key }`：{ $problem }
+narration-never-reached = 始终没有到达：上一步之后，它的 `when` 一直不成立
+narration-check-part = `check` 的第 { $number } 部分
+narration-comparison-false = { $part } 不成立：左侧是 { $left }，右侧是 { $right }
+narration-check-false = { $part } 不成立：它的值是 { $value }
+narration-no-value = 空值
+narration-empty-placeholder = `text.{ $language }` 的第 { $number } 个占位符没有值
+narration-no-answer = 问题的 `answer` 没有值
+narration-answer-not-a-choice = 问题的 `answer` 是 { $value }，不在选项之中
+narration-no-partition = 这个 broker 上没有该分区
+narration-no-file = 没有文件 `{ $name }`
+narration-no-batch = 没有批次包含位移 { $offset }
+narration-no-field = 没有 `{ $name }` 字段
+narration-request = { $api } 请求
+narration-response = { $api } 响应
+narration-no-frame = 客户端和 `[focus]` 的节点之间还没有发送过符合条件的 { $name }
+narration-no-bytes = 无法读取 { $name } 的字节
+narration-no-frame-field = { $name } 没有 `{ $path }` 字段
+
+## A value in a step's text
+
+narration-empty-list = 无
+
+## Runs
+
+run-program-cut-off = 未能在 { $seconds } 秒的时间上限内结束
+run-logs-too-large = broker 的日志超过了 { $megabytes } MB，模拟已停止。请调低 retention.bytes 或删除一个 topic 后继续，也可以重新开始。
+run-too-many-files = broker 上的文件超过了 { $limit } 个，模拟已停止。请减少分区或增大日志段后继续，也可以重新开始。
+run-too-many-sends = 等待响应的发送超过了 { $limit } 次，模拟已停止。请减少发送量后继续，也可以重新开始。
+
+## Sessions, their settings and share links
+
+session-not-ready = 运行尚未就绪：请调用 work()，直到它返回 `ready`
+session-unknown-branch = 没有分支 { $id }：请使用 branches() 返回的 id
+session-unknown-file = 没有文件 `{ $name }`：请使用 files() 返回的名称
+session-unknown-frame = 本次运行中没有可以注入故障的帧 `{ $name }`
+session-span-too-long = { $span } µs 的帧故障太长：上限是 { $limit } µs
+session-no-bytes = 没有可显示的字节
+session-too-many-actions = 一个场景最多有 { $limit } 个操作：请撤销一些，或重新开始
+session-action-too-late = 只能在运行的前 { $hours } 小时内操作：请回退时间，或重新开始
+session-no-recording = 这个会话没有录制内容
+session-recording-read-only = 录制内容不能修改
+session-recording-damaged = 录制内容已损坏，或者录制它的 steplog 与本页面不是同一次构建
+setting-of-brokers = 所有 broker
+setting-unknown-topic = 没有这个 topic
+setting-unknown-node = 没有这个节点
+link-unknown-action = 当前版本无法在这个实验中识别该操作
+link-no-counterpart = 本次运行中没有与之对应的位置
+
+## `steplog explain`
+
+explain-problems = { $count } 个问题
+explain-program-failed = { $client } 的程序出错：{ $reason }
+
+## `steplog run`. A place is `report-at-line`, or empty.
+
+report-warning = 警告：{ $warning }
+report-more-lines = … 还有 { $count } 行（用 --full 显示）
+report-unsupported-mode = { $name } 不支持运行模式 `{ $mode }`：{ $reason }
+report-at-line = 在程序第 { $line } 行（`{ $text }`）
+report-client-failed = 客户端 { $client } { $place }出错：{ $reason }
+report-client-unfinished = 客户端 { $client } 没有结束：仍{ $place }
+report-time-limit = 运行达到 { $limit } 的时间上限，已中止；如果需要更长时间，请提高上限，例如 --time-limit { $longer }s
+report-starts-at-latest = 客户端 { $client } 收不到共享组首次拉取之前的消息；要读取它们，请在 admin 客户端中执行 `alter_config(group { $group }, share.auto.offset.reset=earliest)`
+report-missing-flush = 运行结束时，客户端 { $client } 的 { $total } 次发送中还有 { $pending } 次未完成，既不算 `ok` 也不算 `failed`；请在程序末尾加上 `flush`
+report-early-drain = 客户端 { $client } 没有等待客户端 { $sender } 就读完了 { $topic }，之后到达的消息会被算作 `lost`；请在 `drain` 之前加上 `wait for { $sender }`
+report-fault-missed = 第 { $number } 个故障没有发生：{ $why }
+report-fault-too-late = 它应在 { $due } 发生，但运行在 { $end } 就结束了；请在程序中加上 `wait`
+report-fault-no-frame = 没有与之匹配的帧
+report-fault-no-node = 它的 `node` 不是集群中的节点
+report-fault-never-true = 程序结束前它的 `when` 一直不成立，或者它的 `node` 没有值
+report-fact-omits-sends = fact `{ $name }` 不包含 `repeat forever` 中的发送；要统计它们，请给循环指定次数或 `until`
+report-fact-no-value = fact `{ $name }` 没有值：{ $why }
+report-ambiguous-sends = 发往 { $topic } 的多条消息的值都是 { $value }，无法区分；请使用不同的值，例如 v{"{"}i{"}"}
+report-needs-drain = 它需要日志中的消息；请添加一个消费者，在程序中调用 drain(TOPIC)
+report-no-sends = 没有统计到任何发送
+report-did-not-happen = 它用到了不存在的结果，例如空列表的第一项
