@@ -65,6 +65,14 @@ export const test = base.extend<{ servers: Servers }>({
 
 export const printedUrl = ({ output }: Running): string => /http:\S+/.exec(output.stdout)?.[0] ?? "";
 
+/** Types a line on standard input. */
+export async function responseTo({ input, output }: Running, line: string): Promise<string> {
+  const from = output.stdout.length;
+  input.write(`${line}\n`);
+  await expect.poll(() => output.stdout.slice(from), { intervals: [10] }).toMatch(/\n$/);
+  return output.stdout.slice(from, -1);
+}
+
 /** Runs the lab to its end, and opens a view that loads on demand. `text` must then be in its picture. */
 export async function expectLessonRuns(lab: Locator, text = "Broker 2"): Promise<void> {
   await lab.scrollIntoViewIfNeeded();

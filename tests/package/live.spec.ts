@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import { root } from "../../www/scripts/root.mjs";
 import { serveSite } from "../../www/scripts/static-server.ts";
 import { loopbackHosts } from "../support/platform.mjs";
-import { expect, expectLessonRuns, printedUrl, test } from "./fixtures.ts";
+import { expect, expectLessonRuns, printedUrl, responseTo, test } from "./fixtures.ts";
 import { sendOrders } from "./kafkajs.ts";
 import { type Running, bin, newDirectory, steplog } from "./project.ts";
 
@@ -15,13 +15,6 @@ const LISTEN = "lab --port 0 --listen 0 --topic orders:1".split(" ");
 async function brokersOf({ output }: Running): Promise<string[]> {
   await expect.poll(() => output.stdout).toMatch(/^ready .*\n/m);
   return /^ready (.*)/m.exec(output.stdout)?.[1]?.split(",") ?? [];
-}
-
-async function responseTo({ input, output }: Running, line: string): Promise<string> {
-  const from = output.stdout.length;
-  input.write(`${line}\n`);
-  await expect.poll(() => output.stdout.slice(from), { intervals: [10] }).toMatch(/\n$/);
-  return output.stdout.slice(from, -1);
 }
 
 test("lab --listen shows a real client", async ({ page, servers }) => {

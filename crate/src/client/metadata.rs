@@ -48,9 +48,20 @@ pub(super) struct Update {
 /// The current leader, as reported with an error in a Produce or Fetch response (KIP-951).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct NewLeader {
-    pub partition: TopicPartition,
-    pub leader: i32,
-    pub leader_epoch: i32,
+    partition: TopicPartition,
+    leader: i32,
+    leader_epoch: i32,
+}
+
+impl NewLeader {
+    /// `None` unless the error is one with which a broker names the leader.
+    pub fn reported(error: ErrorCode, partition: &TopicPartition, leader: i32, leader_epoch: i32) -> Option<NewLeader> {
+        matches!(error, ErrorCode::NOT_LEADER_OR_FOLLOWER | ErrorCode::FENCED_LEADER_EPOCH).then(|| NewLeader {
+            partition: partition.clone(),
+            leader,
+            leader_epoch,
+        })
+    }
 }
 
 #[derive(Debug, Clone)]

@@ -178,14 +178,15 @@ pub fn load(file: Option<&Path>, arguments: &[String]) -> Result<ServerConfig, S
 
 impl Sources<'_> {
     pub fn load(&self) -> Result<(ServerConfig, Vec<UnknownKey>), SourceError> {
-        let mut given = self.read()?;
-        let note = pasted_characters(&given);
+        let all = self.read()?;
+        let mut given = all.clone();
         let unknown = remove_unknown(&mut given)?;
         let mut config = validate(&given).map_err(|error| {
             let (origin, source) = match key_of(&error).and_then(|key| given.remove(key)).map(|(_, source)| source) {
                 Some(Source::Origin(origin)) => (Some(origin), None),
                 source => (None, source),
             };
+            let note = pasted_characters(&all);
             SourceError { source, error: Box::new(SettingsError::Refused { origin, error }), note }
         })?;
         let is_formatted = Path::new(&config.metadata_log_dir).join("meta.properties").exists();

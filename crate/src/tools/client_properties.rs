@@ -3,8 +3,8 @@
 use super::console::{Console, Invocation, Properties, Step};
 use crate::client::config::KnownKey;
 use crate::client::{AdminConfig, ConsumerSettings, ProducerSettings};
-use crate::config::nearest;
-use crate::spelling::did_you_mean;
+use crate::message::message;
+use crate::spelling::nearest_within;
 
 /// Each tool has the first, and at most one of its former names.
 const FILE_FLAGS: [&str; 5] =
@@ -27,8 +27,8 @@ impl Invocation {
         let Some(file) = self.properties(&FILE_FLAGS, &[]).ok().filter(|file| !file.is_empty()) else { return };
         let keys = [AdminConfig::known_keys(), ProducerSettings::known_keys(), ConsumerSettings::known_keys()].concat();
         for name in file.keys().filter(|name| keys.iter().all(|key| key.name != *name)) {
-            let near = did_you_mean(name, nearest(name, keys.iter().map(|key| key.name), 2));
-            console.hint(format!("`{name}` is ignored, because no client has that key{near}"));
+            let nearest = nearest_within(name, keys.iter().map(|key| key.name), 2);
+            console.hint(message!("tool-ignored-key", name).suggesting(name, nearest));
         }
     }
 }

@@ -6,6 +6,7 @@ use super::java::{self, hash_order};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, PROPERTIES, Usage};
 use super::table::join;
 use crate::config::ConfigSource;
+use crate::message::message;
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::messages::configs::{
     DescribeConfigsResourceResult, ListConfigResourcesRequest, ListConfigResourcesResponse,
@@ -112,12 +113,12 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     };
     rethrow(result, |exception| {
         let (args, trace) = (invocation.args.join(" "), java::stack_trace(&java::execution(exception)));
-        Stop::Error(format!("Error while executing config command with args '{args}'\n{trace}"))
+        Stop::error(format!("Error while executing config command with args '{args}'\n{trace}"))
     })
 }
 
 /// The entity's type and name. An empty name stands for the default of all brokers.
-fn entity(options: &Options) -> Result<(&'static EntityType, Option<&str>), String> {
+fn entity(options: &Options) -> Step<(&'static EntityType, Option<&str>)> {
     let mut entities: Vec<_> =
         ENTITY_TYPES.iter().filter_map(|entity| Some((entity.name, Some(options.value(entity.flag)?)))).collect();
     entities.extend(options.has("broker-defaults").then_some(("brokers", Some(""))));
@@ -134,12 +135,12 @@ fn entity(options: &Options) -> Result<(&'static EntityType, Option<&str>), Stri
     };
     let Some(entity_type) = ENTITY_TYPES.iter().find(|known| known.name == type_name) else {
         let supported = join(ENTITY_TYPES.iter().map(|known| known.name), ", ");
-        return Err(format!("steplog does not support the entity type {type_name}. It supports {supported}."));
+        return Err(message!("tool-unsupported-entity-type", type_name, supported).into());
     };
     match (entity_type.resource_type == BROKER, name) {
-        (false, Some("")) => Err(format!("--entity-default must not be specified with {type_name}")),
+        (false, Some("")) => Err(format!("--entity-default must not be specified with {type_name}").into()),
         (true, Some(id)) if !id.is_empty() && entity_type.broker(id).is_none() => {
-            Err(format!("The entity name for brokers must be a valid integer broker id, but it is: {id}"))
+            Err(format!("The entity name for brokers must be a valid integer broker id, but it is: {id}").into())
         }
         _ => Ok((entity_type, name)),
     }

@@ -5,6 +5,7 @@ use std::fmt::Display;
 use super::options::{Options, is_inline_json};
 use super::{Environment, datetime};
 use crate::client::ConfigError;
+use crate::message::{Argument, Message, message};
 use crate::node::{Address, ConsoleOutput, Exception};
 use crate::ordered::BTreeMap;
 
@@ -16,8 +17,14 @@ pub const INTERRUPTED: i32 = 130;
 /// Among the environment's files, the text of redirected standard input.
 pub const STDIN: &str = "/dev/stdin";
 
-/// What a tool's own remarks begin with on stderr.
-pub const HINT_PREFIX: &str = "steplog: ";
+/// The typed form of one write to stderr, which a terminal can show in its reader's language.
+#[derive(Debug, Clone)]
+pub enum Remark {
+    /// Advice that Kafka's tool does not print. On stderr it follows `steplog: `.
+    Hint(Message),
+    /// It has equally many lines in every language. Those that Kafka's tool prints are not translated.
+    Error(Message),
+}
 
 /// Why a tool does not continue.
 #[derive(Debug)]
@@ -25,9 +32,9 @@ pub enum Stop {
     /// Not a failure: a script waits for a call, or the tool has printed its help and exited.
     Pending,
     /// The arguments are wrong. Exit code 1.
-    Usage(String),
+    Usage(Message),
     /// A line for stderr. Exit code 1.
-    Error(String),
+    Error(Message),
     /// The error has been printed. Exit code 1.
     Reported,
     /// An exception that the tool may catch.
@@ -36,15 +43,33 @@ pub enum Stop {
 
 pub type Step<T> = Result<T, Stop>;
 
+impl Stop {
+    /// An error in the words of Kafka's tool.
+    pub fn error(text: String) -> Stop {
+        Stop::Error(Message::verbatim(text))
+    }
+}
+
+/// An error in the words of Kafka's tool, with our advice on the next line.
+pub fn with_advice(error: &str, advice: Message) -> Message {
+    Message::joined(vec![Message::verbatim(error), advice], "\n")
+}
+
+impl From<Message> for Stop {
+    fn from(message: Message) -> Stop {
+        Stop::Usage(message)
+    }
+}
+
 impl From<String> for Stop {
     fn from(message: String) -> Stop {
-        Stop::Usage(message)
+        Stop::Usage(Message::verbatim(message))
     }
 }
 
 impl From<&str> for Stop {
     fn from(message: &str) -> Stop {
-        Stop::Usage(message.to_owned())
+        Stop::Usage(Message::verbatim(message))
     }
 }
 
@@ -56,7 +81,7 @@ impl From<Exception> for Stop {
 
 impl From<ConfigError> for Stop {
     fn from(error: ConfigError) -> Stop {
-        Stop::Error(error.to_string())
+        Stop::Error(error.to_message())
     }
 }
 
@@ -86,9 +111,12 @@ impl Invocation {
         let path = self.options.required(flag)?;
         let text =
             if is_inline_json(path) { Some(path) } else { self.environment.text_files.get(path).map(|text| &**text) };
-        let hint =
-            if flag.contains("json") { format!(" Give the JSON itself: --{flag} '{{…}}'") } else { String::new() };
-        text.ok_or_else(|| Stop::Error(format!("Cannot read {path}: this console has no such file.{hint}")))
+        text.ok_or_else(|| {
+            Stop::Error(match flag.contains("json") {
+                true => message!("tool-no-json-file", path, flag),
+                false => message!("tool-no-file", path),
+            })
+        })
     }
 
     /// The files that `file_flags` name, overridden by the `key=value` pairs of `pair_flags`.
@@ -96,9 +124,10 @@ impl Invocation {
         let mut properties = Properties::new();
         for path in file_flags.iter().filter_map(|flag| self.options.value(flag)) {
             let Some(file) = self.environment.property_files.get(path) else {
-                let hint =
-                    pair_flags.first().map(|flag| format!(" Use --{flag} KEY=VALUE instead.")).unwrap_or_default();
-                return Err(Stop::Error(format!("Cannot read {path}: this console has no such file.{hint}")));
+                return Err(Stop::Error(match pair_flags.first() {
+                    Some(flag) => message!("tool-no-properties-file", path, flag),
+                    None => message!("tool-no-file", path),
+                }));
             };
             properties.extend(file.clone());
         }
@@ -129,7 +158,7 @@ impl Invocation {
         for (key, value) in self.properties(&["reader-config", "formatter-config"], &pair_flags).unwrap_or_default() {
             let is_boolean = ["print.", "parse.", "ignore."].iter().any(|prefix| key.starts_with(prefix));
             if is_boolean && !is_true(&value) && !value.trim().eq_ignore_ascii_case("false") {
-                console.hint(format!("`{key}={value}` counts as false: write `{key}=true` to turn it on"));
+                console.hint(message!("tool-counts-as-false", key, value));
             }
         }
     }
@@ -153,6 +182,8 @@ pub fn is_true(value: &str) -> bool {
 pub struct Console {
     pub wall_ms: i64,
     pub output: Vec<ConsoleOutput>,
+    /// Each with the index of its text in `output`.
+    pub remarks: Vec<(usize, Remark)>,
     /// Drops output, while a script repeats steps that have already printed theirs.
     pub muted: bool,
     /// Set with an error that does not change the exit code.
@@ -161,7 +192,7 @@ pub struct Console {
 
 impl Console {
     pub fn new(wall_ms: i64) -> Console {
-        Console { wall_ms, output: Vec::new(), muted: false, has_failed: false }
+        Console { wall_ms, output: Vec::new(), remarks: Vec::new(), muted: false, has_failed: false }
     }
 
     fn push(&mut self, output: ConsoleOutput) {
@@ -182,9 +213,31 @@ impl Console {
         self.push(ConsoleOutput::Stderr(format!("{text}\n").into()));
     }
 
-    /// A remark of steplog's own, which Kafka's tool does not print.
-    pub fn hint(&mut self, text: impl Display) {
-        self.eprintln(format!("{HINT_PREFIX}{text}"));
+    pub fn remark(&mut self, remark: Remark) {
+        if self.muted {
+            return;
+        }
+        let index = self.output.len();
+        match &remark {
+            Remark::Hint(message) => self.eprintln(format!("steplog: {message}")),
+            Remark::Error(message) => self.eprintln(message),
+        }
+        self.remarks.push((index, remark));
+    }
+
+    pub fn hint(&mut self, message: Message) {
+        self.remark(Remark::Hint(message));
+    }
+
+    /// Removes the first exit and everything after it, and returns its code.
+    pub fn take_exit(&mut self) -> Option<i32> {
+        let (end, code) = self.output.iter().enumerate().find_map(|(index, output)| match output {
+            ConsoleOutput::Exit(code) => Some((index, *code)),
+            ConsoleOutput::Stdout(_) | ConsoleOutput::Stderr(_) => None,
+        })?;
+        self.output.truncate(end);
+        self.remarks.retain(|(index, _)| *index < end);
+        Some(code)
     }
 
     /// A line in the format of Kafka's tools-log4j2.yaml. `logger` is relative to `org.apache.kafka`.
@@ -200,8 +253,10 @@ impl Console {
     pub fn stop(&mut self, stop: Stop) {
         match stop {
             Stop::Pending => return,
-            Stop::Usage(message) => self.eprintln(format!("{message}\nUse --help to list the options.")),
-            Stop::Error(message) => self.eprintln(message),
+            Stop::Usage(message) => {
+                self.remark(Remark::Error(Message::joined(vec![message, message!("tool-use-help")], "\n")))
+            }
+            Stop::Error(message) => self.remark(Remark::Error(message)),
             Stop::Reported => {}
             Stop::Throw(exception) => self.eprintln(super::java::stack_trace(&exception)),
         }

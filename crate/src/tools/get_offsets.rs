@@ -33,7 +33,7 @@ const TIMES: [&str; 6] =
 type Rule = (TopicFilter, Range<i32>);
 
 fn error(message: &str) -> Stop {
-    Stop::Error(format!("Error occurred: {message}"))
+    Stop::error(format!("Error occurred: {message}"))
 }
 
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {

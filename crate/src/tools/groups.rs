@@ -43,7 +43,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let groups = admin.list_groups();
     let groups = rethrow(groups, |exception| {
         admin.console.println(format!("Error while executing groups command : {}", exception.message));
-        Stop::Error(java::stack_trace(&exception))
+        Stop::error(java::stack_trace(&exception))
     })?;
     let is_selected = |group: &ListedGroup| {
         let protocol = group.protocol_type.as_str();

@@ -85,7 +85,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     if failed.is_empty() {
         Ok(())
     } else {
-        Err(Stop::Error(format!("{} replica(s) could not be elected", failed.len())))
+        Err(Stop::error(format!("{} replica(s) could not be elected", failed.len())))
     }
 }
 

@@ -37,7 +37,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let existing = admin.brokers()?;
     let missing = join(brokers.iter().filter(|id| !existing.contains_key(id)), ",");
     if !missing.is_empty() {
-        return Err(Stop::Error(format!(
+        return Err(Stop::error(format!(
             "ERROR: The given brokers do not exist from --broker-list: {missing}. Current existent brokers: {}",
             join(existing.keys(), ",")
         )));

@@ -45,7 +45,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let quorum = response.topics.first().and_then(|topic| topic.partitions.first());
     let leader =
         quorum.and_then(|quorum| quorum.current_voters.iter().find(|voter| voter.replica_id == quorum.leader_id));
-    let (quorum, leader) = quorum.zip(leader).ok_or_else(|| Stop::Error("The quorum has no leader.".to_owned()))?;
+    let (quorum, leader) = quorum.zip(leader).ok_or_else(|| Stop::error("The quorum has no leader.".to_owned()))?;
     let text = if options.has("status") {
         status(&cluster_id, quorum, leader, &response.nodes)
     } else {

@@ -39,10 +39,12 @@ mod topics;
 mod transactions;
 
 pub(crate) use self::absent::AbsentTool;
-pub(crate) use self::console::{HINT_PREFIX, INTERRUPTED, STDIN};
+pub(crate) use self::console::{INTERRUPTED, Remark, STDIN};
+pub(crate) use self::reassign_partitions::PROPOSED_HEADING;
 pub use self::tool::Tool;
 
 use self::options::{Options, Usage};
+use crate::message::{Message, message};
 use crate::ordered::BTreeMap;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -197,9 +199,10 @@ impl Environment {
     }
 
     /// Adds one of [`ToolKind::files`]. The error names a malformed properties file.
-    pub(crate) fn add_file(&mut self, kind: FileKind, path: String, text: &str) -> Result<(), String> {
+    pub(crate) fn add_file(&mut self, kind: FileKind, path: String, text: &str) -> Result<(), Message> {
         if kind == FileKind::Properties {
-            let entries = crate::config::properties::parse(text).map_err(|error| format!("{path}: {error}"))?;
+            let entries = crate::config::properties::parse(text)
+                .map_err(|error| message!("tool-malformed-escape", path, line = error.line))?;
             self.property_files.insert(path, entries.into_iter().map(|entry| (entry.key, entry.value)).collect());
         } else {
             self.text_files.insert(path, text.to_owned());

@@ -3,7 +3,9 @@
 use std::str::FromStr;
 
 use super::FileKind;
-use crate::config::nearest;
+use super::console::with_advice;
+use crate::message::{Message, message};
+use crate::spelling::nearest_within;
 
 /// Placeholders that mark a flag's value as the path of a file.
 pub const PROPERTIES: &str = "PROPERTIES-FILE";
@@ -22,24 +24,27 @@ pub const BOOTSTRAP_SERVER: Flag = Flag("bootstrap-server", "HOST:PORT", "The br
 pub const COMMAND_CONFIG: Flag = Flag("command-config", PROPERTIES, "Client configuration.");
 const COMMON: [Flag; 2] = [Flag("help", "", "Print this help."), Flag("version", "", "Print the version.")];
 
-/// Flags that older tutorials use, and their replacements.
-const REMOVED: [(&str, &str); 4] = [
-    ("zookeeper", "Kafka 4 has no ZooKeeper. Use --bootstrap-server localhost:9092 instead."),
-    ("broker-list", "Use --bootstrap-server instead."),
-    ("whitelist", "Use --include instead."),
-    ("new-consumer", "Remove it: there is only one consumer."),
-];
+/// What to use instead of a flag that tutorials use, and that this tool does not have.
+fn replacement(tool: &str, flag: &str) -> Option<Message> {
+    Some(match (tool, flag) {
+        ("console-share-consumer", "from-beginning") => message!("tool-share-group-start"),
+        (_, "zookeeper") => message!("tool-no-zookeeper"),
+        (_, "broker-list") => message!("tool-use-instead", flag = "bootstrap-server"),
+        (_, "whitelist") => message!("tool-use-instead", flag = "include"),
+        (_, "new-consumer") => message!("tool-only-one-consumer"),
+        _ => return None,
+    })
+}
 
-const SHARE_GROUP_START: &str =
-    "Use kafka-configs --group ID --alter --add-config share.auto.offset.reset=earliest before the group first reads.";
-
-/// What to use instead of a subcommand that a tool lacks.
-const ALTERNATIVES: [(&[&str], &str); 4] = [
-    (&["format"], "`steplog broker` formats an empty directory itself; see its --cluster-id and --feature."),
-    (&["info"], "Read meta.properties in the log directory."),
-    (&["unregister"], "Kafka's own tool works against a steplog broker."),
-    (&["version-mapping", "feature-dependencies"], "It needs no broker; use Kafka's own tool."),
-];
+fn unsupported_subcommand(name: &str) -> Message {
+    match name {
+        "format" => message!("tool-unsupported-format"),
+        "info" => message!("tool-unsupported-info"),
+        "unregister" => message!("tool-unsupported-unregister"),
+        "version-mapping" | "feature-dependencies" => message!("tool-unsupported-offline", name),
+        _ => message!("tool-unsupported-subcommand", name),
+    }
+}
 
 #[derive(Debug)]
 pub struct Usage {
@@ -71,30 +76,28 @@ impl Usage {
         format!("{}\n\n{rows}", self.about)
     }
 
-    fn find(&self, name: &str) -> Result<&'static Flag, String> {
+    fn find(&self, name: &str) -> Result<&'static Flag, Message> {
         if let Some(flag) = self.all_flags().find(|flag| flag.0 == name) {
             return Ok(flag);
         }
         if self.unsupported.contains(&name) {
-            return Err(format!("--{name} is an option of Kafka's tool that steplog does not support."));
+            return Err(message!("tool-unsupported-option", name));
         }
         let candidates: Vec<_> = self.all_flags().filter(|flag| flag.0.starts_with(name)).collect();
         // One letter is a short option of the tools that use argparse4j.
         let is_ambiguous = name.len() > 1 && self.unsupported.iter().any(|unsupported| unsupported.starts_with(name));
-        let hint = match (candidates.as_slice(), REMOVED.iter().find(|(removed, _)| *removed == name)) {
-            ([flag], _) if !is_ambiguous => return Ok(flag),
-            _ if (self.name, name) == ("console-share-consumer", "from-beginning") => format!("\n{SHARE_GROUP_START}"),
-            (_, Some((_, hint))) => format!("\n{hint}"),
-            ([], None) => {
-                let nearest = nearest(name, self.all_flags().map(|flag| flag.0), 2);
-                nearest.map(|name| format!("\nDid you mean --{name}?")).unwrap_or_default()
-            }
-            (several, None) => {
-                let names: Vec<_> = several.iter().map(|flag| format!("--{}", flag.0)).collect();
-                format!("\nDid you mean {}?", names.join(" or "))
-            }
+        let meant: Vec<&str> = match candidates.as_slice() {
+            [flag] if !is_ambiguous => return Ok(flag),
+            [] => nearest_within(name, self.all_flags().map(|flag| flag.0), 2).into_iter().collect(),
+            several => several.iter().map(|flag| flag.0).collect(),
         };
-        Err(format!("{name} is not a recognized option{hint}"))
+        let meant = meant.iter().map(|name| Message::verbatim(format!("--{name}")));
+        let meant = meant.reduce(|one, other| message!("tool-either-option", one, other));
+        let error = format!("{name} is not a recognized option");
+        Err(match replacement(self.name, name).or(meant.map(|options| message!("tool-did-you-mean", options))) {
+            Some(advice) => with_advice(&error, advice),
+            None => Message::verbatim(error),
+        })
     }
 }
 
@@ -106,7 +109,7 @@ pub struct Options {
 }
 
 impl Options {
-    pub fn parse(usage: &Usage, args: &[String]) -> Result<Options, String> {
+    pub fn parse(usage: &Usage, args: &[String]) -> Result<Options, Message> {
         let mut options = Options { subcommand: None, given: Vec::new() };
         let mut args = args.iter().peekable();
         while let Some(arg) = args.next() {
@@ -117,14 +120,20 @@ impl Options {
             let (name, attached) = name.split_once('=').map_or((name, None), |(name, value)| (name, Some(value)));
             let flag @ Flag(name, placeholder, _) = usage.find(name)?;
             let value = match (attached, *placeholder) {
-                (Some(_), "") => return Err(format!("Option {name} does not take an argument")),
+                (Some(_), "") => return Err(Message::verbatim(format!("Option {name} does not take an argument"))),
                 (Some(value), _) => Some(value.to_owned()),
                 (None, "") => None,
                 (None, optional) if optional.starts_with('[') => args.next_if(|next| !next.starts_with('-')).cloned(),
-                (None, _) => Some(args.next().ok_or_else(|| format!("Option {name} requires an argument"))?.clone()),
+                (None, _) => Some(
+                    args.next()
+                        .ok_or_else(|| Message::verbatim(format!("Option {name} requires an argument")))?
+                        .clone(),
+                ),
             };
             if value.is_some() && options.has(name) && !placeholder.ends_with("...") {
-                return Err(format!("Found multiple arguments for option {name}, but you asked for only one"));
+                return Err(Message::verbatim(format!(
+                    "Found multiple arguments for option {name}, but you asked for only one"
+                )));
             }
             options.given.push((flag, value));
             while let Some(pair) = args.next_if(|next| *placeholder == PAIRS && !next.starts_with('-')) {
@@ -135,28 +144,24 @@ impl Options {
         Ok(options)
     }
 
-    fn set_subcommand(&mut self, usage: &Usage, word: &str) -> Result<(), String> {
+    fn set_subcommand(&mut self, usage: &Usage, word: &str) -> Result<(), Message> {
         match usage.subcommands.iter().find(|(name, ..)| *name == word) {
             Some((name, ..)) if self.subcommand.is_none() => {
                 self.subcommand = Some(name);
                 Ok(())
             }
-            _ if usage.unsupported.contains(&word) => {
-                let alternative = ALTERNATIVES.iter().find(|(subcommands, _)| subcommands.contains(&word));
-                let advice = alternative.map(|(_, advice)| format!(" {advice}")).unwrap_or_default();
-                Err(format!("steplog does not support '{word}'.{advice}"))
-            }
-            _ => Err(format!("Unexpected argument '{word}'")),
+            _ if usage.unsupported.contains(&word) => Err(unsupported_subcommand(word)),
+            _ => Err(message!("tool-unexpected-argument", word)),
         }
     }
 
-    fn check_subcommand_flags(&self, usage: &Usage) -> Result<(), String> {
+    fn check_subcommand_flags(&self, usage: &Usage) -> Result<(), Message> {
         let Some((name, own, _)) = usage.subcommands.iter().find(|(name, ..)| Some(*name) == self.subcommand) else {
             return Ok(());
         };
         let mut of_subcommands = usage.subcommands.iter().flat_map(|(_, flags, _)| *flags);
         match of_subcommands.find(|flag| self.has(flag) && !own.contains(flag)) {
-            Some(flag) => Err(format!("--{flag} is not an option of '{name}'")),
+            Some(flag) => Err(message!("tool-option-of-other-subcommand", flag, name)),
             None => Ok(()),
         }
     }

@@ -2,48 +2,54 @@
 
 use serde_json::Value;
 
+use super::console::with_advice;
 use crate::client::topics::display;
+use crate::message::{Message, message};
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
 use crate::pasted::with_line_feeds;
 
 /// Each partition with its JSON object.
-pub fn parse(text: &str) -> Result<BTreeMap<TopicPartition, Value>, String> {
+pub fn parse(text: &str) -> Result<BTreeMap<TopicPartition, Value>, Message> {
     let json = document(text)?;
     let mut partitions = BTreeMap::new();
-    for entry in json["partitions"].as_array().ok_or("Missing partitions field")? {
+    for entry in json["partitions"].as_array().ok_or_else(|| Message::verbatim("Missing partitions field"))? {
         let partition = partition(entry)?;
         if partitions.insert(partition.clone(), entry.clone()).is_some() {
-            return Err(format!("The JSON contains duplicate topic partitions: {}", display(&partition)));
+            return Err(message!("tool-json-duplicate", partition = display(&partition)));
         }
     }
     Ok(partitions)
 }
 
 /// Checks the syntax and the version.
-pub fn document(text: &str) -> Result<Value, String> {
+pub fn document(text: &str) -> Result<Value, Message> {
     let text = with_line_feeds(text);
     let json: Value = serde_json::from_str(&text).map_err(|error| syntax_error(&text, &error))?;
     match json.get("version").filter(|version| **version != 1) {
-        Some(version) => Err(format!("Not supported version field value {version}")),
+        Some(version) => Err(Message::verbatim(format!("Not supported version field value {version}"))),
         None => Ok(json),
     }
 }
 
 /// Kafka's message, and the position as an editor shows it: serde_json counts columns in bytes.
-fn syntax_error(text: &str, error: &serde_json::Error) -> String {
+fn syntax_error(text: &str, error: &serde_json::Error) -> Message {
     let line = text.lines().nth(error.line().saturating_sub(1)).unwrap_or_default();
     let column = line.char_indices().take_while(|(byte, _)| *byte < error.column()).count().max(1);
-    let cause = error.to_string().replace(&format!(" column {}", error.column()), &format!(", column {column}"));
-    format!("The input string is not a valid JSON\nCaused by: {cause}")
+    // serde_json gives the cause only together with its position.
+    let cause = error.to_string().replace(&format!(" at line {} column {}", error.line(), error.column()), "");
+    with_advice(
+        "The input string is not a valid JSON",
+        message!("tool-json-syntax", cause, line = error.line(), column),
+    )
 }
 
-pub fn topic(entry: &Value) -> Result<String, String> {
+pub fn topic(entry: &Value) -> Result<String, Message> {
     let topic = entry["topic"].as_str().map(str::to_owned);
-    topic.ok_or_else(|| format!("Expected a string in the field `topic` of {entry}"))
+    topic.ok_or_else(|| message!("tool-json-topic", entry = entry.to_string()))
 }
 
-pub fn partition(entry: &Value) -> Result<TopicPartition, String> {
+pub fn partition(entry: &Value) -> Result<TopicPartition, Message> {
     Ok(TopicPartition { topic: topic(entry)?, partition: integer(entry, "partition")? })
 }
 
@@ -52,7 +58,7 @@ pub fn quoted(text: &str) -> String {
     Value::from(text).to_string()
 }
 
-pub fn integer<T: TryFrom<i64>>(entry: &Value, field: &str) -> Result<T, String> {
+pub fn integer<T: TryFrom<i64>>(entry: &Value, field: &str) -> Result<T, Message> {
     let integer = entry[field].as_i64().and_then(|integer| T::try_from(integer).ok());
-    integer.ok_or_else(|| format!("Expected an integer in the field `{field}` of {entry}"))
+    integer.ok_or_else(|| message!("tool-json-integer", field, entry = entry.to_string()))
 }

@@ -1,7 +1,7 @@
 //! What all tools share as nodes: starting, warnings about unreachable brokers, interrupts and exiting.
 
 use super::admin::{Main, Script};
-use super::console::{Console, INTERRUPTED, Invocation, Step, Stop};
+use super::console::{Console, INTERRUPTED, Invocation, Remark, Step, Stop};
 use super::console_consumer::{ConsoleConsumer, share};
 use super::console_producer::ConsoleProducer;
 use super::options::Options;
@@ -12,9 +12,10 @@ use super::{
     cluster, configs, consumer_groups, delete_records, features, get_offsets, groups, kcat, leader_election, log_dirs,
     metadata_quorum, reassign_partitions, share_groups, storage, topics, transactions,
 };
+use crate::message::{Message, message};
 use crate::node::{
-    Address, At, CallId, Command, ConnId, ConnectToken, ConsoleInput, ConsoleOutput, Effect, EffectKind, Input,
-    Instant, Node, Note, OpenedBy, Outbox, Reply,
+    Address, At, CallId, Command, ConnId, ConnectToken, ConsoleInput, Effect, EffectKind, Input, Instant, Node, Note,
+    OpenedBy, Outbox, Reply,
 };
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::pasted::{Pasted, note_on_arguments};
@@ -40,7 +41,9 @@ pub struct Tool {
     interrupted: bool,
     has_failed: bool,
     /// Printed if the tool fails: pasted characters in its arguments or files.
-    note: Option<String>,
+    note: Option<Message>,
+    /// Of the latest input, each with the index of its output.
+    remarks: Vec<(usize, Remark)>,
     connecting: BTreeMap<ConnectToken, Address>,
     connections: BTreeSet<ConnId>,
 }
@@ -56,6 +59,7 @@ impl Tool {
             interrupted: false,
             has_failed: false,
             note,
+            remarks: Vec::new(),
             connecting: BTreeMap::new(),
             connections: BTreeSet::new(),
         }
@@ -73,6 +77,11 @@ impl Tool {
     /// Whether it has printed one of the errors after which Kafka's tool exits with 0.
     pub(crate) fn has_failed(&self) -> bool {
         self.has_failed
+    }
+
+    /// The typed form of an output of the latest input. `index` counts that input's [`Reply::Console`]s.
+    pub(crate) fn remark(&self, index: usize) -> Option<&Remark> {
+        self.remarks.iter().find(|(at, _)| *at == index).map(|(_, remark)| remark)
     }
 
     fn start(
@@ -137,7 +146,7 @@ impl Tool {
         let options = Options::parse(kind.usage(), args)?;
         let help = kind.usage().help();
         if args.is_empty() {
-            return Err(Stop::Error(help.trim_end().to_owned()));
+            return Err(Stop::error(help.trim_end().to_owned()));
         }
         if options.has("help") || options.has("version") {
             let version = concat!("4.3.0 (steplog ", env!("CARGO_PKG_VERSION"), ")");
@@ -192,12 +201,12 @@ impl Tool {
     }
 }
 
-fn note_on_files(environment: &Environment) -> Option<String> {
+fn note_on_files(environment: &Environment) -> Option<Message> {
     let texts = environment.text_files.iter().map(|(path, text)| (path, Pasted::find(text)));
     let properties = environment.property_files.iter().map(|(path, properties)| {
         (path, properties.iter().find_map(|(key, value)| Pasted::find(key).or(Pasted::find(value))))
     });
-    texts.chain(properties).find_map(|(path, pasted)| Some(format!("note: {path} has {}", pasted?)))
+    texts.chain(properties).find_map(|(path, pasted)| Some(message!("tool-pasted-in-file", path, pasted = pasted?)))
 }
 
 impl Node for Tool {
@@ -236,14 +245,14 @@ impl Node for Tool {
         for effect in &out[first_effect..] {
             self.track_effect(&effect.kind, unreachable.as_ref(), &mut console);
         }
-        let exit = console.output.iter().position(|output| matches!(output, ConsoleOutput::Exit(_)));
-        if let Some(index) = exit {
-            console.output.truncate(index + 1);
-            if let (Some(ConsoleOutput::Exit(1)), Some(note)) = (console.output.last(), self.note.take()) {
-                console.output.insert(index, ConsoleOutput::Stderr(format!("{note}\n").into()));
+        if let Some(code) = console.take_exit() {
+            if let (1, Some(note)) = (code, self.note.take()) {
+                console.remark(Remark::Error(note));
             }
+            console.exit(code);
             self.state = State::Exited;
         }
+        self.remarks = console.remarks;
         let mut outbox = Outbox::new(at, out);
         if matches!(self.state, State::Exited) {
             std::mem::take(&mut self.connections).into_iter().for_each(|conn| outbox.emit(EffectKind::Close(conn)));

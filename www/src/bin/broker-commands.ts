@@ -1,11 +1,10 @@
 // The commands on the standard input of `steplog broker`. They and their responses are those of `steplog cluster`
-// (crate/src/native/cli/cluster).
+// (crate/src/native/cli/cluster); tests/package/transcript.txt tests both.
 
-import { INT32_MAX } from "../cluster/arguments.js";
 import type { Cluster } from "../cluster/cluster.js";
+import { partitionsOf } from "../cluster/topics.js";
 import type { Broker } from "../cluster/types.js";
 import { messageOf } from "../error-message.js";
-import { integer } from "./command.js";
 import { inputLines } from "./input-lines.js";
 
 export const COMMANDS_HELP = [
@@ -19,12 +18,25 @@ const HELP = `${COMMANDS_HELP.join(", ")}; Ctrl-C stops the cluster`;
 /** `rest` is the line after the command's name. Returns the response. */
 type Handler = (cluster: Cluster, rest: string, name: string) => Promise<string> | string;
 
+const DOWN: Broker["state"][] = ["down", "powered-off"];
+
 const onNode =
   (method: "kill" | "shutdown" | "powerCut" | "pause" | "resume" | "isolate" | "heal", done: string): Handler =>
   async (cluster, rest, name) => {
-    const { id } = nodeOf(cluster, rest, name);
-    await cluster[method](id);
+    const { id, state } = nodeOf(cluster, rest, name);
+    if (DOWN.includes(state) && method !== "isolate" && method !== "heal")
+      throw new Error(`node ${id} is not running${method === "resume" ? `; use \`restart ${id}\`` : ""}`);
+    // As with SIGSTOP and SIGCONT, a repetition succeeds.
+    const changesNothing = method === (state === "paused" ? "pause" : "resume");
+    if (!changesNothing) await cluster[method](id);
     return `${done} ${id}`;
+  };
+
+const withoutArguments =
+  (respond: (cluster: Cluster) => string): Handler =>
+  (cluster, rest, name) => {
+    if (rest !== "") throw new Error(`${name} takes no arguments`);
+    return respond(cluster);
   };
 
 /** Each name is followed by its aliases. */
@@ -38,16 +50,16 @@ const HANDLERS: [names: string[], Handler][] = [
   [["isolate"], onNode("isolate", "isolated")],
   [["heal", "reconnect"], onNode("heal", "healed")],
   [["cut", "cut-link"], () => "error: cut needs the native `steplog cluster --links`. Use `isolate N` and `heal N`"],
-  [["nodes"], (cluster) => cluster.brokers.map((broker) => describeNode(cluster, broker)).join("; ")],
-  [["inject"], ({ loop }, rest) => `injected ${loop.input((engine) => engine.inject(rest))}`],
+  [["nodes"], withoutArguments((cluster) => cluster.brokers.map((broker) => describeNode(cluster, broker)).join("; "))],
+  [["inject"], inject],
   [["cancel"], cancel],
-  [["faults"], ({ loop }) => JSON.stringify(loop.engine.faults())],
+  [["faults"], withoutArguments(({ loop }) => JSON.stringify(loop.engine.faults()))],
   [["requests"], ({ loop }, rest) => `[${loop.engine.requests(rest).join(",")}]`],
   [["leader"], leader],
   [["move-leader"], moveLeader],
   [["findings"], async (cluster, _, name) => JSON.stringify(await recording(cluster, name).findings())],
   [["save-report"], saveReport],
-  [["help"], () => HELP],
+  [["help"], withoutArguments(() => HELP)],
 ];
 
 /** Runs one command at a time, until the end of the input or `signal`. */
@@ -93,24 +105,51 @@ async function restart(cluster: Cluster, rest: string, name: string): Promise<st
   return `ready ${id} ${cluster.addresses[id - 1]}`;
 }
 
+/** A 32-bit integer, which is unsigned if `min` is 0. */
+function numberOf(word: string, usage: string, min = -(2 ** 31)): number {
+  if (/^[+-]?\d+$/.test(word) && Number(word) >= min && Number(word) < min + 2 ** 32) return Number(word);
+  throw new Error(usage);
+}
+
+function inject({ loop }: Cluster, rest: string): string {
+  if (rest === "") throw new Error("inject needs a fault, e.g. `inject cut-after api=Produce`");
+  return `injected ${loop.input((engine) => engine.inject(rest))}`;
+}
+
 function cancel({ loop }: Cluster, rest: string): string {
-  const [word = ""] = words(rest, 1, "cancel needs the id of a fault, e.g. `cancel 1`");
-  const id = integer("cancel", word, 1, INT32_MAX);
+  const id = numberOf(rest, "cancel needs the id of a fault, e.g. `cancel 1`", 0);
   loop.input((engine) => engine.cancelFault(id));
   return `cancelled ${id}`;
 }
 
-const partitionOf = (word: string): number => integer("partition", word, 0, INT32_MAX);
+const runningBrokers = ({ brokers }: Cluster): number[] =>
+  brokers.filter(({ state }) => state === "running").map(({ id }) => id);
 
-async function leader(cluster: Cluster, rest: string): Promise<string> {
-  const [topic = "", partition = ""] = words(rest, 2, "leader needs a topic and a partition, e.g. `leader orders 0`");
-  return `leader ${topic} ${partition} ${await cluster.leader(topic, partitionOf(partition))}`;
+function checkPartition(cluster: Cluster, topic: string, partition: number): void {
+  if (runningBrokers(cluster).length === 0)
+    throw new Error(`cannot find the leader of ${topic}-${partition}: no broker is running`);
+  if (!cluster.loop.engine.topicNames().includes(topic) || !partitionsOf(cluster.loop, topic)[partition])
+    throw new Error(`topic ${JSON.stringify(topic)} does not exist, or has no partition ${partition}`);
 }
 
-async function moveLeader(cluster: Cluster, rest: string, name: string): Promise<string> {
+async function leader(cluster: Cluster, rest: string): Promise<string> {
+  const usage = "leader needs a topic and a partition, e.g. `leader orders 0`";
+  const [topic = "", index = ""] = words(rest, 2, usage);
+  const partition = numberOf(index, usage);
+  checkPartition(cluster, topic, partition);
+  return `leader ${topic} ${partition} ${await cluster.leader(topic, partition)}`;
+}
+
+async function moveLeader(cluster: Cluster, rest: string): Promise<string> {
   const usage = "move-leader needs a topic, a partition and a broker, e.g. `move-leader orders 0 2`";
-  const [topic = "", partition = "", broker = ""] = words(rest, 3, usage);
-  await cluster.moveLeader(topic, partitionOf(partition), nodeOf(cluster, broker, name).id);
+  const [topic = "", index = "", id = ""] = words(rest, 3, usage);
+  const [partition, broker, running] = [numberOf(index, usage), numberOf(id, usage), runningBrokers(cluster)];
+  checkPartition(cluster, topic, partition);
+  if (!running.includes(broker)) {
+    const why = `the running brokers are ${running.join(", ")}`;
+    throw new Error(`cannot move the leader of ${topic}-${partition} to broker ${broker}: ${why}`);
+  }
+  await cluster.moveLeader(topic, partition, broker);
   return `leader ${topic} ${partition} ${broker}`;
 }
 

@@ -8,9 +8,7 @@ import { interrupted } from "./interrupted.js";
 const UNIT_BYTES: Record<string, bigint> = { K: 1n << 10n, M: 1n << 20n, G: 1n << 30n };
 
 export const broker: Command = {
-  help: `Run Kafka brokers on 127.0.0.1, with their data in memory
-
-Usage: steplog broker [OPTIONS]
+  usage: `Usage: steplog broker [OPTIONS]
 
 Options:
 ${BROKERS_HELP}
@@ -62,7 +60,8 @@ ${COMMANDS_HELP.map((line) => `  ${line}`).join("\n")}`,
 
 function bytesOf(size: string): string {
   const [, number, unit = ""] = /^(\d+) *(?:([KMG])(?:I?B)?|B)?$/.exec(size.toUpperCase()) ?? [];
-  if (!number)
+  const bytes = BigInt(number ?? 0) * (UNIT_BYTES[unit] ?? 1n);
+  if (!number || bytes >= 2n ** 63n)
     throw new UsageError(`--memory-limit ${size}: expected a whole number of bytes, or of K, M or G, e.g. 512M`);
-  return String(BigInt(number) * (UNIT_BYTES[unit] ?? 1n));
+  return String(bytes);
 }

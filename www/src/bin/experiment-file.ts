@@ -5,6 +5,7 @@ import { basename, dirname, parse, resolve } from "node:path";
 
 import { messageOf } from "../error-message.js";
 import { UsageError } from "./command.js";
+import type { CommandMessages } from "./messages.js";
 
 const FILE_MIB_MAX = 4;
 
@@ -15,16 +16,17 @@ export function experimentName(file: string): string {
 
 /** UTF-8, or UTF-16 with a byte order mark, which Windows tools write. */
 export function readExperiment(file: string): string {
-  const unreadable = (why: string): UsageError => new UsageError(`cannot read ${file}: ${why}`);
-  if (!existsSync(file)) throw unreadable("no such file");
+  const unreadable = (why: (say: CommandMessages) => string): UsageError =>
+    new UsageError((say) => say.unreadable(file, why(say)));
+  if (!existsSync(file)) throw unreadable((say) => say.noSuchFile);
   const stats = statSync(file);
-  if (!stats.isFile()) throw unreadable("it is not a regular file");
-  if (stats.size > FILE_MIB_MAX << 20) throw unreadable(`an experiment file can have at most ${FILE_MIB_MAX} MiB`);
+  if (!stats.isFile()) throw unreadable((say) => say.notRegularFile);
+  if (stats.size > FILE_MIB_MAX << 20) throw unreadable((say) => say.tooLarge(FILE_MIB_MAX));
   try {
     const bytes = readFileSync(file);
     const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch (error) {
-    throw unreadable(error instanceof TypeError ? "it is not valid UTF-8: save it as UTF-8" : messageOf(error));
+    throw unreadable((say) => (error instanceof TypeError ? say.notUtf8 : messageOf(error)));
   }
 }

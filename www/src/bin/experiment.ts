@@ -6,10 +6,12 @@ import { join } from "node:path";
 import * as codecs from "../../pkg/codecs.js";
 import * as engine from "../../pkg/steplog.js";
 import { messageOf } from "../error-message.js";
+import type { Language } from "../messages/language.js";
 import { packagedSite } from "../report/packaged-site.js";
 import type { Catalog } from "../site/catalog.js";
 import { UsageError, didYouMean, pairs, seedOf } from "./command.js";
 import { experimentName, readExperiment } from "./experiment-file.js";
+import { commandMessages } from "./messages.js";
 
 export const EXPERIMENT_OPTIONS = { knob: { type: "string", multiple: true }, seed: { type: "string" } } as const;
 
@@ -48,28 +50,30 @@ export function openExperiment(nameOrPath: string, options: { knob?: string[]; s
 }
 
 /** Also loads the engine. */
-export function loadExperiment(given: string): Omit<Experiment, "session"> {
+export function loadExperiment(given: string, language: Language = "en"): Omit<Experiment, "session"> {
   loadEngine();
   const names = readCatalog().experiments.map(({ name }) => name);
   if (names.includes(given)) return { compiled: readFileSync(join(packagedSite, "experiments", `${given}.bin`)) };
   if (!/[/\\.]/.test(given) && !existsSync(given)) {
-    const hint = existsSync(`${given}.toml`) ? ` (did you mean \`./${given}.toml\`?)` : didYouMean(given, names);
-    throw new UsageError(
-      `there is no experiment \`${given}\`${hint}: see \`steplog list\`, or give the path of a file`,
+    const lacksExtension = existsSync(`${given}.toml`);
+    throw new UsageError((say) =>
+      say.noSuchExperiment(given, lacksExtension ? say.didYouMean(`./${given}.toml`) : didYouMean(given, names, say)),
     );
   }
-  return compileFile(existsSync(given) && statSync(given).isDirectory() ? join(given, "experiment.toml") : given);
+  const isDirectory = existsSync(given) && statSync(given).isDirectory();
+  return compileFile(isDirectory ? join(given, "experiment.toml") : given, language);
 }
 
-/** Throws all of the file's errors, and prints its warnings. Call `loadEngine` first. */
-export function compileFile(file: string): { compiled: Uint8Array; toml: string } {
+/** Throws all of the file's errors, and prints its warnings in `language`. Call `loadEngine` first. */
+export function compileFile(file: string, language: Language): { compiled: Uint8Array; toml: string } {
   const toml = readExperiment(file);
   try {
     const compiled = engine.compile(experimentName(file), file, toml);
-    for (const warning of engine.warnings(compiled)) console.error(`steplog: warning: ${warning}`);
+    for (const warning of engine.warnings(compiled))
+      console.error(`steplog: ${commandMessages[language].warning(warning[language])}`);
     return { compiled, toml };
   } catch (error) {
-    const count = messageOf(error).split("\n").length;
-    throw new UsageError(count > 1 ? `${count} errors in ${file}\n${messageOf(error)}` : messageOf(error));
+    const count = engine.diagnose(toml).filter(({ isWarning }) => !isWarning).length;
+    throw new UsageError((say, lang) => (count > 1 ? `${say.errorCount(count, file)}\n` : "") + messageOf(error, lang));
   }
 }

@@ -6,16 +6,14 @@ import { EXPERIMENT_OPTIONS, KNOB_HELP, knobsOf, loadExperiment } from "./experi
 import { printOutput } from "./output.js";
 
 export const explain: Command = {
-  help: `Print a lesson step by step, and check its narration
-
-Usage: steplog explain [OPTIONS] <NAME|FILE>
+  usage: `Usage: steplog explain [OPTIONS] <NAME|FILE>
 
 Arguments:
   <NAME|FILE>  A built-in experiment (see \`steplog list\`), or the path of an experiment file
 
 Options:
 ${KNOB_HELP}
-      --lang <en|zh>       The language of the lesson's text [default: en]
+      --lang <en|zh>       The language of the lesson's text, and of errors [default: en]
       --all                Check every combination of knob values`,
 
   async execute(args) {
@@ -24,11 +22,10 @@ ${KNOB_HELP}
       positionals: 1,
     });
     const [name] = positionals;
-    if (name === undefined)
-      throw new UsageError("expected an experiment's name or file, e.g. `steplog explain acks-and-failover`");
+    if (name === undefined) throw new UsageError((say) => say.expectedExperiment("steplog explain acks-and-failover"));
     const { knob, all = false } = values;
-    if (all && knob) throw new UsageError("--all cannot be used with --knob");
+    if (all && knob) throw new UsageError((say) => say.conflict("--all", "--knob"));
     const [knobs, lang] = [knobsOf(knob), oneOf("--lang", values.lang, ["en", "zh"])];
-    return printOutput(explainCommand(loadExperiment(name).compiled, knobs, name, lang, all));
+    return printOutput(explainCommand(loadExperiment(name, lang).compiled, knobs, name, lang, all));
   },
 };

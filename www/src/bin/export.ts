@@ -34,9 +34,7 @@ const PLAYGROUND_US = 10_000_000;
 const TIMEOUT_MINUTES = 10;
 
 export const exportCommand: Command = {
-  help: `Write a lesson as a GIF, pictures or Markdown, for pages without scripts
-
-Usage: steplog export [OPTIONS] <NAME|FILE>
+  usage: `Usage: steplog export [OPTIONS] <NAME|FILE>
 
 Arguments:
   <NAME|FILE>  A built-in experiment, or the path of an experiment file

@@ -12,9 +12,7 @@ import { EXPERIMENT_HELP, EXPERIMENT_OPTIONS, type Experiment, openExperiment } 
 import { writeOutput } from "./output.js";
 
 export const html: Command = {
-  help: `Write a lab as one HTML file that works offline, from file://
-
-Usage: steplog html [OPTIONS] [NAME|FILE] --output <OUT.html>
+  usage: `Usage: steplog html [OPTIONS] [NAME|FILE] --output <OUT.html>
 
 Arguments:
   [NAME|FILE]  A built-in experiment, or the path of an experiment file [default: all lessons and the playground]

@@ -4,7 +4,6 @@ import { existsSync, statSync, watchFile } from "node:fs";
 import { basename, join } from "node:path";
 
 import { messageOf } from "../error-message.js";
-import { toChinese } from "../messages/engine/translate.js";
 import type { Language } from "../messages/language.js";
 import { packagedSite } from "../report/packaged-site.js";
 import { CLUSTER_HELP, CLUSTER_OPTIONS, clusterOptions, listeningCluster } from "./cluster-options.js";
@@ -19,9 +18,7 @@ const BROKER_PORT = 9092;
 const WATCH_INTERVAL_MS = 500;
 
 export const lab: Command = {
-  help: `Serve the lessons and the playground on loopback
-
-Usage: steplog lab [OPTIONS]
+  usage: `Usage: steplog lab [OPTIONS]
 
 Options:
       --port <PORT>                         The page's port; 0 picks a free one [default: 8080]
@@ -110,11 +107,11 @@ function printErrorsOf(file: string, language: Language): void {
     // An editor may remove the file for a moment while it saves.
     if (!existsSync(file)) return;
     try {
-      compileFile(file);
+      compileFile(file, language);
       if (failed) console.error(`${file}: no errors`);
       failed = false;
     } catch (error) {
-      console.error(`steplog: ${language === "zh" ? toChinese(messageOf(error)) : messageOf(error)}`);
+      console.error(`steplog: ${messageOf(error, language)}`);
       failed = true;
     }
   };

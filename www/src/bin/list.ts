@@ -4,9 +4,7 @@ import { type Command, parse } from "./command.js";
 import { readCatalog } from "./experiment.js";
 
 export const list: Command = {
-  help: `List the built-in experiments
-
-Usage: steplog list`,
+  usage: `Usage: steplog list`,
 
   async execute(args) {
     parse(args, { options: {}, native: ["json"] });

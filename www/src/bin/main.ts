@@ -3,48 +3,73 @@
 
 import { readFileSync } from "node:fs";
 
+import TABLE from "../../../crate/src/native/cli/commands.json";
 import { messageOf } from "../error-message.js";
+import type { Language } from "../messages/language.js";
 import { broker } from "./broker.js";
-import { type Command, INSTALL_NATIVE, UsageError, didYouMean, needsNative } from "./command.js";
+import { type Command, UsageError, didYouMean, needsNative } from "./command.js";
 import { explain } from "./explain.js";
 import { exportCommand } from "./export.js";
 import { html } from "./html.js";
 import { lab } from "./lab.js";
 import { list } from "./list.js";
+import { commandMessages } from "./messages.js";
 import { newCommand } from "./new.js";
 import { run } from "./run.js";
 import { sweep } from "./sweep/sweep.js";
 
-const COMMANDS = new Map<string, Command>(
-  Object.entries({ broker, explain, export: exportCommand, html, lab, list, new: newCommand, run, sweep }),
-);
+const HANDLERS: Record<string, Command> = {
+  broker,
+  explain,
+  export: exportCommand,
+  html,
+  lab,
+  list,
+  new: newCommand,
+  run,
+  sweep,
+};
 
-const NATIVE_COMMANDS = [
-  ...["cluster", "decode", "dump-log", "java", "log-sizes", "simulate", "trace"],
-  ...["topics", "console-producer", "console-consumer", "consumer-groups", "configs", "get-offsets", "transactions"],
-  ...["leader-election", "delete-records", "metadata-quorum", "features", "groups"],
-  ...["console-share-consumer", "share-groups"],
-];
+const COMMANDS = TABLE.filter(({ builds }) => builds.includes("npm")).map(({ name, about, npmAbout = about }) => ({
+  name,
+  about: npmAbout,
+  handler: HANDLERS[name],
+}));
 
 const HELP = `A Kafka you can step through (the npm package, which runs on WebAssembly)
 
 Usage: steplog <COMMAND>
 
 Commands:
-${[...COMMANDS].map(([name, { help }]) => `  ${name.padEnd(9)}${help.split("\n")[0]}`).join("\n")}
+${COMMANDS.map(({ name, about }) => `  ${name.padEnd(9)}${about}`).join("\n")}
 
 Options:
   -h, --help     Print help, also after a command
   -V, --version  Print version
 
 The native binary also keeps data in files, runs real processes, and has Kafka's command-line tools.
-${INSTALL_NATIVE}`;
+${commandMessages.en.installNative}`;
 
 const isHelp = (arg: string): boolean => arg === "--help" || arg === "-h";
 
 function print(text: string): number {
   console.log(text);
   return 0;
+}
+
+/** The native binary also accepts the names of Kafka's scripts, such as `bin/kafka-topics.sh`. */
+function unavailable(given: string): UsageError {
+  const bare = given.replace(/^(.*[/\\])?(kafka-)?|\.(sh|bat)$/g, "");
+  if (TABLE.some(({ name, builds }) => name === bare && !builds.includes("npm")))
+    return needsNative(`\`steplog ${given}\``);
+  const names = COMMANDS.map(({ name }) => name);
+  return new UsageError(`unknown command \`${given}\`${didYouMean(given, names)}. See --help.`);
+}
+
+/** It is needed even if the arguments cannot be parsed. */
+function languageOfErrors([name, ...args]: string[]): Language {
+  const isChinese = args.some((arg, index) => arg === "--lang=zh" || (arg === "--lang" && args[index + 1] === "zh"));
+  return isChinese && (name === "run" || name === "explain") ? "zh" : "en";
 }
 
 async function main([name, ...args]: string[]): Promise<number> {
@@ -55,17 +80,16 @@ async function main([name, ...args]: string[]): Promise<number> {
     const manifest = readFileSync(new URL("../package.json", import.meta.url), "utf8");
     return print(`steplog ${(JSON.parse(manifest) as { version: string }).version}`);
   }
-  if (NATIVE_COMMANDS.includes(name)) throw needsNative(`\`steplog ${name}\``);
-  const command = COMMANDS.get(name);
-  if (!command)
-    throw new UsageError(`unknown command \`${name}\`${didYouMean(name, [...COMMANDS.keys()])}. See --help.`);
+  const command = COMMANDS.find((known) => known.name === name);
+  if (!command?.handler) throw unavailable(name);
+  const { about, handler } = command;
   const own = args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
-  return own.some(isHelp) ? print(command.help) : command.execute(args);
+  return own.some(isHelp) ? print(`${about}\n\n${handler.usage}`) : handler.execute(args);
 }
 
 try {
   process.exitCode = await main(process.argv.slice(2));
 } catch (error) {
-  console.error(`steplog: ${messageOf(error)}`);
+  console.error(`steplog: ${messageOf(error, languageOfErrors(process.argv.slice(2)))}`);
   process.exitCode = error instanceof UsageError ? error.exitCode : 1;
 }

@@ -8,9 +8,7 @@ import { messageOf } from "../error-message.js";
 import { type Command, UsageError, oneOf, parse } from "./command.js";
 
 export const newCommand: Command = {
-  help: `Write a small, commented lesson to start from
-
-Usage: steplog new [OPTIONS] <NAME>
+  usage: `Usage: steplog new [OPTIONS] <NAME>
 
 Arguments:
   <NAME>  The lesson's name or path. The file is NAME.toml

@@ -1,16 +1,14 @@
 // `steplog run`: simulates an experiment and checks its facts.
 
 import { runCommand } from "../../pkg/steplog.js";
-import { type Command, UsageError, parse, seedOf } from "./command.js";
+import { type Command, UsageError, oneOf, parse, seedOf } from "./command.js";
 import { EXPERIMENT_HELP, EXPERIMENT_OPTIONS, knobsOf, loadExperiment } from "./experiment.js";
 import { printOutput } from "./output.js";
 
 const UNIT_US: Record<string, number> = { us: 1, ms: 1e3, s: 1e6, min: 60e6, h: 3600e6 };
 
 export const run: Command = {
-  help: `Simulate an experiment and check its facts
-
-Usage: steplog run [OPTIONS] <NAME|FILE>
+  usage: `Usage: steplog run [OPTIONS] <NAME|FILE>
 
 Arguments:
   <NAME|FILE>  A built-in experiment (see \`steplog list\`), or the path of an experiment file
@@ -21,6 +19,7 @@ ${EXPERIMENT_HELP}
       --time-limit <TIME>  Fail if the programs have not finished after this much cluster time [default: 10min]
       --full               Do not shorten long values and lists
       --json               Print the report as one JSON document
+      --lang <en|zh>       The language of errors and warnings [default: en]
 
 Exit status:
   0  every structural fact holds
@@ -36,25 +35,28 @@ Exit status:
         "time-limit": { type: "string" },
         full: { type: "boolean" },
         json: { type: "boolean" },
+        lang: { type: "string" },
       },
       native: ["real", "bootstrap", "on"],
       positionals: 1,
     });
     const [name] = positionals;
-    if (name === undefined) throw new UsageError("expected an experiment's name or file, e.g. `steplog run hello`");
+    if (name === undefined) throw new UsageError((say) => say.expectedExperiment("steplog run hello"));
     const { until, "time-limit": timeLimit, full = false, json = false } = values;
     if (until !== undefined && timeLimit !== undefined)
-      throw new UsageError("--until cannot be used with --time-limit");
+      throw new UsageError((say) => say.conflict("--until", "--time-limit"));
     const untilUs = until === undefined ? undefined : microseconds("--until", until);
     const timeLimitUs = microseconds("--time-limit", timeLimit ?? "10min");
     const [knobs, seed] = [knobsOf(values.knob), seedOf(values.seed)];
-    return printOutput(runCommand(loadExperiment(name).compiled, knobs, seed, untilUs, timeLimitUs, full, json));
+    const lang = oneOf("--lang", values.lang, ["en", "zh"]);
+    const { compiled } = loadExperiment(name, lang);
+    return printOutput(runCommand(compiled, knobs, seed, untilUs, timeLimitUs, full, json, lang));
   },
 };
 
 /** Unlike the engine's parser, this accepts any precision and size, as release 0.2.0 did. */
 function microseconds(option: string, text: string): number {
   const [, amount, unit = ""] = /^(\d+(?:\.\d+)?) ?(us|ms|s|min|h)$/.exec(text) ?? [];
-  if (!amount) throw new UsageError(`${option} ${text}: expected a duration, e.g. 90s or 20min`);
+  if (!amount) throw new UsageError((say) => say.expectedDuration(`${option} ${text}`));
   return Math.round(Number(amount) * (UNIT_US[unit] ?? 1));
 }

@@ -1,6 +1,4 @@
 //! One admin call in progress: its deadline, its backoff, and the routing of its next request.
-//!
-//! Commands and tools differ in a few details of timing and causes. Trace hashes and share links depend on them.
 
 use super::attempt::{Attempt, Attempted, Failure};
 use super::outgoing::{Outgoing, Route};
@@ -20,6 +18,34 @@ enum State {
     InFlight,
 }
 
+/// The details of timing and causes in which calls differ. Trace hashes and share links depend on them.
+#[derive(Debug, Clone, Copy)]
+struct Policy {
+    /// Timers count whole multiples of this.
+    tick_us: u64,
+    backoff_min: Duration,
+    /// Whether the call sets a timer of its own while no broker is available.
+    waits_for_broker: bool,
+    /// The call is then the cause of its request, and has no fallback for an unsupported version.
+    has_one_request: bool,
+}
+
+impl Policy {
+    const TOOL: Policy =
+        Policy { tick_us: 1, backoff_min: Duration::from_ms(1), waits_for_broker: true, has_one_request: false };
+    const COMMAND: Policy =
+        Policy { tick_us: 1000, backoff_min: Duration(0), waits_for_broker: false, has_one_request: true };
+
+    /// For a call that turns out to need a coordinator.
+    fn with_lookup(self) -> Policy {
+        Policy { backoff_min: Duration::from_ms(1), has_one_request: false, ..self }
+    }
+
+    fn now(self, at: At) -> Instant {
+        Instant(at.now.mono.0 / self.tick_us * self.tick_us)
+    }
+}
+
 #[derive(Debug, Clone)]
 pub(super) struct Call {
     pub id: CallId,
@@ -27,6 +53,7 @@ pub(super) struct Call {
     pub command: Option<AdminCommand>,
     pub called_by: EventId,
     pub coordinator: Option<Coordinator>,
+    policy: Policy,
     deadline: Instant,
     backoff: Duration,
     state: State,
@@ -37,9 +64,11 @@ pub(super) struct Call {
 
 impl Call {
     pub fn new(id: CallId, command: Option<AdminCommand>, timeout: Duration, backoff: Duration, at: At) -> Call {
+        let policy = if command.is_some() { Policy::COMMAND } else { Policy::TOOL };
         Call {
             id,
-            deadline: now(command.as_ref(), at) + timeout,
+            policy,
+            deadline: policy.now(at) + timeout,
             command,
             called_by: at.event,
             coordinator: None,
@@ -69,11 +98,6 @@ impl Call {
     /// The events that the result waited for.
     pub fn causes(&self) -> [EventId; 2] {
         [self.called_by, self.responses.last().map_or(self.called_by, |done| done.sent_by)]
-    }
-
-    /// Whether it is a command that needs no coordinator, and therefore has one request.
-    fn is_direct(&self) -> bool {
-        self.command.is_some() && self.coordinator.is_none()
     }
 
     pub fn on_response(&mut self, done: Completion) {
@@ -115,12 +139,11 @@ impl Call {
     }
 
     fn back_off(&mut self, at: At) {
-        let backoff = if self.is_direct() { self.backoff } else { self.backoff.max(Duration::from_ms(1)) };
-        self.state = State::Due(now(self.command.as_ref(), at) + backoff);
+        self.state = State::Due(self.policy.now(at) + self.backoff.max(self.policy.backoff_min));
     }
 
-    /// Sends the request if its broker is ready. Returns whether the call made progress. Only a direct command fails
-    /// here: any other function gets an unsupported version as a response, since it may have a fallback.
+    /// Sends the request if its broker is ready. Returns whether the call made progress. Only a call with one request
+    /// fails here: any other function gets an unsupported version as a response, since it may have a fallback.
     pub fn send(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> Result<bool, UnsupportedVersion> {
         let (State::Unsent { contacted }, Some(request)) = (self.state, &self.request) else { return Ok(false) };
         let now_ms = outbox.now_ms();
@@ -132,6 +155,7 @@ impl Call {
                 network.metadata.leader(partition)
             }
             Route::Coordinator(key) => {
+                self.policy = self.policy.with_lookup();
                 self.coordinator.get_or_insert_with(|| Coordinator::new(key.clone())).ready(network, outbox)
             }
             Route::Resolved(broker) if contacted && network.is_disconnected(broker.id) => {
@@ -146,7 +170,7 @@ impl Call {
         let Some(node) = node else {
             match request.route {
                 Route::Broker(_) | Route::Leader(_) => network.metadata.request_update(),
-                Route::AnyBroker if self.command.is_none() => network.wake_at(Some(network.retry_at_ms(outbox))),
+                Route::AnyBroker if self.policy.waits_for_broker => network.wake_at(Some(network.retry_at_ms(outbox))),
                 _ => {}
             }
             return Ok(false);
@@ -155,21 +179,16 @@ impl Call {
             self.state = State::Unsent { contacted: !network.is_disconnected(node) };
             return Ok(false);
         }
-        let left = Duration(self.deadline.0.saturating_sub(now(self.command.as_ref(), outbox.at).0));
+        let left = Duration(self.deadline.0.saturating_sub(self.policy.now(outbox.at).0));
         let timeout_ms = i32::try_from(left.as_ms()).unwrap_or(i32::MAX);
-        let earlier = self.is_direct().then_some(self.called_by);
+        let earlier = self.policy.has_one_request.then_some(self.called_by);
         let sent = Sent { earlier: earlier.as_slice(), ..Sent::to(node) };
         match request.body.send(network, sent, self.id, timeout_ms, outbox) {
-            Err(unsupported) if self.is_direct() => return Err(unsupported),
+            Err(unsupported) if self.policy.has_one_request => return Err(unsupported),
             Err(UnsupportedVersion) => network.fail_unsupported(node, Request::Admin(self.id), outbox),
             Ok(()) => {}
         }
         self.state = State::InFlight;
         Ok(true)
     }
-}
-
-/// A command's timers count whole milliseconds.
-fn now(command: Option<&AdminCommand>, at: At) -> Instant {
-    if command.is_some() { Instant(at.now.mono.0 / 1000 * 1000) } else { at.now.mono }
 }

@@ -22,6 +22,7 @@ pub use producer::{ProducerConfig, ProducerSettings, TransactionConfig};
 pub use reader::KnownKey;
 pub use share::ShareConsumerSettings;
 
+use crate::message::{Argument, Message, message};
 use crate::node::{Address, Exception};
 
 /// Why a client configuration is invalid.
@@ -51,19 +52,24 @@ impl ConfigError {
     }
 }
 
+impl Argument for ConfigError {
+    fn to_message(&self) -> Message {
+        match self {
+            ConfigError::Thrown(thrown) => thrown.chain().skip(1).fold(Message::verbatim(thrown), |error, cause| {
+                message!("client-config-caused-by", error, cause = cause.to_string())
+            }),
+            ConfigError::UnknownKey { key, nearest: Some(nearest) } => {
+                message!("client-config-misspelt-key", key, nearest)
+            }
+            ConfigError::UnknownKey { key, nearest: None } => message!("client-config-unknown-key", key),
+            ConfigError::NotServed { key, value } => message!("client-config-not-served", key, value),
+        }
+    }
+}
+
 impl fmt::Display for ConfigError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            ConfigError::Thrown(thrown) => {
-                write!(f, "{thrown}")?;
-                thrown.chain().skip(1).try_for_each(|cause| write!(f, ", caused by {cause}"))
-            }
-            ConfigError::UnknownKey { key, nearest: Some(nearest) } => {
-                write!(f, "unknown configuration key `{key}`; the nearest known one is `{nearest}`")
-            }
-            ConfigError::UnknownKey { key, nearest: None } => write!(f, "unknown configuration key `{key}`"),
-            ConfigError::NotServed { key, value } => write!(f, "{key}={value} is valid for Kafka but not served here"),
-        }
+        self.to_message().fmt(f)
     }
 }
 

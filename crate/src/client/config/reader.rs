@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 use super::ConfigError;
 use super::no_effect::{Check, NoEffect};
 use crate::ordered::BTreeMap;
+use crate::spelling::nearest_within;
 
 /// A key of a client's configuration.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -109,8 +110,7 @@ impl<'a> Reader<'a> {
         }
         for key in self.given.keys() {
             if !self.known.iter().any(|known| known.name == key) {
-                let nearest =
-                    self.known.iter().min_by_key(|known| strsim::levenshtein(known.name, key)).map(|known| known.name);
+                let nearest = nearest_within(key, self.known.iter().map(|known| known.name), usize::MAX);
                 return Err(ConfigError::UnknownKey { key: key.clone(), nearest });
             }
         }

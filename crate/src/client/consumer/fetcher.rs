@@ -5,12 +5,12 @@
 use bytes::Bytes;
 
 use super::completed_fetch::CompletedFetch;
+use super::fetch_errors::{STALE_METADATA_ERRORS, fetch_exception};
 use super::session::PartitionRequest;
 use super::subscription::{FetchState, Position};
 use super::{Consumer, Request};
 use crate::client::config::IsolationLevel;
 use crate::client::drive;
-use crate::client::exceptions::{illegal_state, topic_authorization};
 use crate::client::metadata::{NewLeader, node_address};
 use crate::client::network::{Completion, Outcome, Sent};
 use crate::client::outbox::Outbox;
@@ -22,18 +22,6 @@ use crate::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse};
 
 /// The first Fetch version that identifies topics by id only (KIP-516).
 const FETCH_TOPIC_IDS: i16 = 13;
-
-/// After these errors of a partition, a consumer updates its metadata and fetches again.
-pub(super) const STALE_METADATA_ERRORS: [ErrorCode; 8] = [
-    ErrorCode::NOT_LEADER_OR_FOLLOWER,
-    ErrorCode::REPLICA_NOT_AVAILABLE,
-    ErrorCode::KAFKA_STORAGE_ERROR,
-    ErrorCode::FENCED_LEADER_EPOCH,
-    ErrorCode::OFFSET_NOT_AVAILABLE,
-    ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
-    ErrorCode::UNKNOWN_TOPIC_ID,
-    ErrorCode::INCONSISTENT_TOPIC_ID,
-];
 
 /// The result of one `poll()`.
 #[derive(Debug, Clone, Default)]
@@ -167,10 +155,8 @@ impl Consumer {
         for ((partition, data), fetch_offset) in partitions.into_iter().zip(fetch_offsets) {
             let (Some(partition), Some(fetch_offset)) = (partition, fetch_offset) else { continue };
             let error = ErrorCode(data.error_code);
-            if matches!(error, ErrorCode::NOT_LEADER_OR_FOLLOWER | ErrorCode::FENCED_LEADER_EPOCH) {
-                let (leader, leader_epoch) = (data.current_leader.leader_id, data.current_leader.leader_epoch);
-                new_leaders.push(NewLeader { partition: partition.clone(), leader, leader_epoch });
-            }
+            let current = &data.current_leader;
+            new_leaders.extend(NewLeader::reported(error, &partition, current.leader_id, current.leader_epoch));
             let records = match data.records {
                 Some(Slice::Bytes(bytes)) => bytes,
                 // Decoding never yields a file slice.
@@ -279,7 +265,6 @@ impl Consumer {
                 self.network.metadata.request_update();
                 Ok(())
             }
-            ErrorCode::UNKNOWN_LEADER_EPOCH | ErrorCode::UNKNOWN_SERVER_ERROR => Ok(()),
             // A follower may lag or may have deleted the offset, so retry on the leader before resetting.
             ErrorCode::OFFSET_OUT_OF_RANGE if self.subscription.clear_read_replica(partition) => Ok(()),
             ErrorCode::OFFSET_OUT_OF_RANGE => match self.reset_timestamp(outbox) {
@@ -292,18 +277,7 @@ impl Consumer {
                     format!("Fetch position {} is out of range for partition {at}", self.describe(partition, position)),
                 )),
             },
-            ErrorCode::TOPIC_AUTHORIZATION_FAILED => Err(topic_authorization(&partition.topic)),
-            ErrorCode::CORRUPT_MESSAGE => Err(Exception::new(
-                "KafkaException",
-                format!(
-                    "Encountered corrupt message when fetching offset {} for topic-partition {at}",
-                    fetch.next_fetch_offset
-                ),
-            )),
-            error => Err(illegal_state(format!(
-                "Unexpected error code {} while fetching at offset {} from topic-partition {at}",
-                error.0, fetch.next_fetch_offset
-            ))),
+            error => fetch_exception(error, partition, Some(fetch.next_fetch_offset)).map_or(Ok(()), Err),
         }
     }
 

@@ -7,6 +7,7 @@
 mod assignor;
 mod commands;
 mod completed_fetch;
+mod fetch_errors;
 mod fetcher;
 mod group;
 mod offsets;

@@ -142,13 +142,7 @@ impl Producer {
                 let Some(id) = ids.iter().position(batch).map(|at| ids.remove(at)) else { continue };
                 let error = ErrorCode(partition.error_code);
                 let leader = &partition.current_leader;
-                if matches!(error, ErrorCode::NOT_LEADER_OR_FOLLOWER | ErrorCode::FENCED_LEADER_EPOCH) {
-                    new_leaders.push(NewLeader {
-                        partition: at,
-                        leader: leader.leader_id,
-                        leader_epoch: leader.leader_epoch,
-                    });
-                }
+                new_leaders.extend(NewLeader::reported(error, &at, leader.leader_id, leader.leader_epoch));
                 self.complete_batch(id, partition_response(partition), sent_by, outbox);
             }
         }

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -26,12 +26,11 @@ use crate::native::server_disk::{flush_on_file, open_disk};
 use crate::native::server_settings::{DynamicLimits, Sources, advertise_chosen_ports, is_wildcard, shell_limits};
 use crate::native::shell::{self, Clock, End, Flusher, Order, Parts, Report, Routes};
 use crate::node::{Address, CallId, Command, ExitReason, NewTopic, Note};
-use crate::script::syntax::did_you_mean;
+use crate::spelling::did_you_mean;
 
 /// A controlled shutdown that takes longer than this is explained in the log.
 const SLOW_SHUTDOWN: Duration = Duration::from_secs(10);
 
-/// Run one Kafka node: a broker, a controller or both.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
     /// A Kafka server.properties file [default: a single node on 127.0.0.1:9092, with data in /tmp/kafka-logs]
@@ -206,7 +205,6 @@ fn serve<D: Disk + 'static>(
     topics: Vec<NewTopic>,
 ) -> Result<(), Outcome> {
     let runtime = super::runtime().map_err(|error| Outcome::failed("cannot start the runtime", error))?;
-    let directory = server.config().metadata_log_dir.clone();
     let mut dynamic = DynamicLimits::default();
     let limits = shell_limits(
         server.config(),
@@ -226,27 +224,22 @@ fn serve<D: Disk + 'static>(
         let report = Box::new(report_serving(serving));
         let parts = Parts { node: LoggedServer::new(server), flusher, clock: Clock::starting_now(), routes, report };
         tokio::select! {
-            end = shell::drive_within(Some(shell::Limits { write_buffer, ..limits }), parts, receiver) => Ok(end),
+            end = shell::drive_within(Some(limits), write_buffer, parts, receiver) => Ok(end),
             Err(message) = announce_ready(served, topics) => Err(message),
         }
     });
     // A running fsync must not delay the exit: the kernel finishes it.
     runtime.shutdown_background();
-    check_end(end.map_err(Outcome::Failed)?, &directory).map_err(Outcome::Failed)
+    check_end(end.map_err(Outcome::Failed)?).map_err(Outcome::Failed)
 }
 
-fn check_end(end: End, directory: &str) -> Result<(), String> {
-    // The server names the files in the metadata log's directory by relative paths.
-    let located = |text: String| match text.contains(directory) || Path::new(&text).is_absolute() {
-        true => text,
-        false => format!("in {directory}: {text}"),
-    };
+fn check_end(end: End) -> Result<(), String> {
     match end {
         End::Exited { why: ExitReason::Shutdown, .. } => {
             info!(target: SERVER, "Shutdown complete");
             Ok(())
         }
-        End::Exited { why: ExitReason::BadDirectory(text), .. } => Err(located(text)),
+        End::Exited { why: ExitReason::BadDirectory(text), .. } => Err(text),
         End::Exited { why: ExitReason::StorageFailed(text), .. } => Err(format!("storage failed: {text}")),
         End::ListenFailed { address, error } => Err(format!(
             "cannot listen on {address}: {}. Choose another address with --set listeners=PLAINTEXT://HOST:PORT; port 0 \

@@ -13,12 +13,11 @@ use serde_json::{Value as Json, json};
 use self::reading::{LengthPrefix, Reading};
 use super::{Outcome, print};
 use crate::native::text;
-use crate::script::syntax::did_you_mean;
+use crate::spelling::did_you_mean;
 use crate::view::{Field, frame_fields};
 use crate::wire::schema::Kind;
 use crate::wire::{ApiKey, ErrorCode, RequestFrame, WireError, WireErrorKind, json, messages};
 
-/// Decode a Kafka request or response from hexadecimal.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
     /// The frame: hexadecimal digits, a byte array, or a dump from Wireshark, tcpdump, xxd, hexdump or od. `-` reads

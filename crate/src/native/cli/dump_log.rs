@@ -11,7 +11,6 @@ use crate::disk::{DiskError, FileRange, RangeSource, Slice};
 use crate::native::os::FileExt;
 use crate::tools::dump_log::{self, Files, Stream};
 
-/// Print segments, indexes and snapshots, like kafka-dump-log.sh.
 #[derive(Debug, clap::Args)]
 #[command(disable_help_flag = true)]
 pub struct Arguments {

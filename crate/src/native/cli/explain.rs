@@ -2,18 +2,18 @@
 
 use super::knobs::Knobs;
 use super::{Outcome, print_output};
+use crate::message::Language;
 use crate::native::experiment;
-use crate::view::explanation::{Language, explain};
+use crate::view::explanation::explain;
 
-/// Print a lesson step by step, and check its narration.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
     /// An experiment's name (see `steplog list`), or a path to an experiment.toml.
     name: String,
     #[command(flatten)]
     knobs: Knobs,
-    /// The language of the lesson's text.
-    #[arg(long, value_enum, default_value_t = Language::En)]
+    /// The language of the lesson's text, and of errors.
+    #[arg(long, value_enum, default_value_t = Language::English)]
     lang: Language,
     /// Check every combination of knob values.
     #[arg(long, conflicts_with = "choices")]
@@ -22,8 +22,9 @@ pub struct Arguments {
 
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let variants = match arguments.all {
-        true => experiment::load(&arguments.name).map(|lesson| lesson.variants),
-        false => arguments.knobs.variant_of(&arguments.name).map(|variant| vec![variant]),
+        true => experiment::load(&arguments.name, arguments.lang).map(|lesson| lesson.variants),
+        false => arguments.knobs.variant_of(&arguments.name, arguments.lang).map(|variant| vec![variant]),
     };
-    print_output(explain(&arguments.name, &variants.map_err(Outcome::Wrong)?, arguments.lang))
+    let variants = variants.map_err(|error| Outcome::Wrong(error.text(arguments.lang)))?;
+    print_output(explain(&arguments.name, &variants, arguments.lang))
 }

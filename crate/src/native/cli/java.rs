@@ -5,13 +5,13 @@ use std::path::{Path, PathBuf};
 use super::knobs::Knobs;
 use super::{Outcome, print, remark};
 use crate::experiment::{ClientKind, Experiment};
+use crate::message::Language;
 use crate::script::program::JavaListing;
-use crate::script::syntax::did_you_mean;
+use crate::spelling::did_you_mean;
 
 /// Begins the last line of a written file.
 const CHECKSUM: &str = "// Checksum, by which steplog detects edits: ";
 
-/// Print an experiment's client programs as complete Java programs for kafka-clients.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
     /// An experiment's name (see `steplog list`), or a path to an experiment.toml.
@@ -26,7 +26,7 @@ pub struct Arguments {
 }
 
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
-    let experiment = arguments.knobs.variant_of(&arguments.name).map_err(Outcome::Wrong)?.experiment;
+    let experiment = arguments.knobs.variant_of(&arguments.name, Language::English).map_err(Outcome::wrong)?.experiment;
     let listings = select(&experiment, arguments.client.as_deref()).map_err(Outcome::Wrong)?;
     if let Some(directory) = &arguments.out {
         return write(directory, &listings);

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::experiment::{Lesson, Variant};
+use crate::message::{Argument, Language, Message, message};
 use crate::native::experiment;
 
 #[derive(Debug, clap::Args)]
@@ -12,24 +13,24 @@ pub struct Knobs {
     choices: Vec<(String, String)>,
 }
 
-fn parse_choice(text: &str) -> Result<(String, String), String> {
-    let (name, value) = text.split_once('=').ok_or("expected NAME=VALUE, e.g. acks=all")?;
+fn parse_choice(text: &str) -> Result<(String, String), Message> {
+    let (name, value) = text.split_once('=').ok_or_else(|| message!("cli-expected-choice"))?;
     Ok((name.trim().to_string(), value.trim().to_string()))
 }
 
 impl Knobs {
-    /// The chosen variant of the experiment with this name or path.
-    pub fn variant_of(&self, name: &str) -> Result<Variant, String> {
-        self.choose(&experiment::load(name)?).cloned()
+    /// The chosen variant of the experiment with this name or path. Prints the file's warnings in `language`.
+    pub fn variant_of(&self, name: &str, language: Language) -> Result<Variant, Message> {
+        self.choose(&experiment::load(name, language)?).cloned()
     }
 
-    pub fn choose<'a>(&self, lesson: &'a Lesson) -> Result<&'a Variant, String> {
+    pub fn choose<'a>(&self, lesson: &'a Lesson) -> Result<&'a Variant, Message> {
         let mut choices = BTreeMap::new();
         for (knob, value) in &self.choices {
             if choices.insert(knob.clone(), value.clone()).is_some() {
-                return Err(format!("--knob {knob} is given twice: choose one value"));
+                return Err(message!("cli-given-twice", argument = format!("--knob {knob}")));
             }
         }
-        lesson.variant(&choices).map_err(|error| format!("{}: {error}", lesson.name))
+        lesson.variant(&choices).map_err(|error| Message::verbatim(&lesson.name).with_detail(&error.to_message()))
     }
 }

@@ -20,7 +20,6 @@ const LIVE_NOTICE: &str = "Data is kept in memory, and by default only the newes
 /// The other brokers take the ports after it.
 const FIRST_PORT_MAX: i64 = u16::MAX as i64 + 1 - BROKERS as i64;
 
-/// Serve the lessons and the playground on loopback, with a button that runs a scenario on real processes
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
     /// The port; 0 picks a free one

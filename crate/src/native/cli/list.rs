@@ -6,10 +6,10 @@ use serde_json::{Value as Json, json};
 use super::knobs::Knobs;
 use super::{Outcome, print};
 use crate::experiment::{Client, Experiment, Knob, Lesson, Role, RunMode, ServerNode, Topic};
+use crate::message::Language;
 use crate::native::experiment;
 use crate::view::table;
 
-/// List the built-in experiments.
 #[derive(Debug, clap::Args)]
 #[command(mut_arg("choices", |knob| knob.requires("name")))]
 pub struct Arguments {
@@ -24,11 +24,11 @@ pub struct Arguments {
 
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let lessons = match &arguments.name {
-        Some(name) => vec![experiment::load(name).map_err(Outcome::Wrong)?],
+        Some(name) => vec![experiment::load(name, Language::English).map_err(Outcome::wrong)?],
         None => experiment::all_lessons().map_err(Outcome::wrong)?,
     };
     let with_variant = |lesson| arguments.knobs.choose(lesson).map(|variant| (lesson, &variant.experiment));
-    let experiments = lessons.iter().map(with_variant).collect::<Result<Vec<_>, _>>().map_err(Outcome::Wrong)?;
+    let experiments = lessons.iter().map(with_variant).collect::<Result<Vec<_>, _>>().map_err(Outcome::wrong)?;
     print(&if arguments.json { json_text(&experiments) } else { table_text(&experiments) });
     Ok(())
 }

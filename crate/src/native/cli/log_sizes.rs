@@ -12,7 +12,6 @@ use crate::record::{
 };
 use crate::view::{BATCH_HEADER, BatchSizes, FieldSize, RECORD_FIELDS, table};
 
-/// Show a batch's size, field by field.
 #[derive(Debug, clap::Args)]
 #[command(group = ArgGroup::new("record").multiple(true).conflicts_with("file"))]
 pub struct Arguments {

@@ -1,16 +1,18 @@
 //! The command line: parsing, dispatch and exit codes.
 //!
-//! One file per subcommand. A subcommand prints its result on stdout, everything else on stderr, and fails with an
-//! [`Outcome`]; only [`main`] turns that into an exit code.
+//! Each subcommand has a file, and a row in `commands.json`. It prints its result on stdout, everything else on stderr,
+//! and fails with an [`Outcome`]; only [`main`] turns that into an exit code.
 
 mod broker;
 mod cluster;
+mod commands;
 mod decode;
 mod dump_log;
 mod explain;
 mod java;
 mod knobs;
 mod lab;
+mod language;
 mod list;
 mod log_sizes;
 mod memory_limit;
@@ -28,9 +30,10 @@ use std::io::Write;
 use std::process::ExitCode;
 
 use clap::error::{ContextKind, ErrorKind};
-use clap::{Parser, Subcommand};
+use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use super::{random_seed, runtime};
+use crate::message::Language;
 use crate::pasted::note_on_arguments;
 use crate::tools::{AbsentTool, ToolKind, script_name};
 use crate::view::output::{ExitStatus, Output};
@@ -69,12 +72,17 @@ impl Outcome {
         if !text.is_empty() {
             remark(&text);
         }
-        let arguments: Vec<String> = std::env::args_os().skip(1).map(|word| word.to_string_lossy().into()).collect();
-        if let Some(note) = note_on_arguments(&arguments).filter(|_| code != 0) {
-            let _ = writeln!(std::io::stderr(), "{note}");
+        if code != 0
+            && let Some(note) = note_on_arguments(&arguments())
+        {
+            let _ = writeln!(std::io::stderr(), "{}", note.text(language::of_errors(&arguments())));
         }
         ExitCode::from(code)
     }
+}
+
+fn arguments() -> Vec<String> {
+    std::env::args_os().skip(1).map(|word| word.to_string_lossy().into()).collect()
 }
 
 /// Prints a result. The reader may close the pipe early (`steplog list | head -1`).
@@ -119,7 +127,6 @@ enum Command {
     LogSizes(log_sizes::Arguments),
     New(new::Arguments),
     Run(run::Arguments),
-    /// The same as `broker` (kafka-server-start)
     ServerStart(broker::Arguments),
     ServerStop(server_stop::Arguments),
     Simulate(simulate::Arguments),
@@ -170,7 +177,8 @@ pub fn main() -> ExitCode {
         let advice = "-daemon is not supported. Use a service manager, or `nohup steplog server-start FILE &`.";
         return Outcome::Wrong(advice.to_owned()).exit();
     }
-    let command = match Cli::try_parse_from(&args) {
+    let matches = commands::describe(Cli::command()).try_get_matches_from(&args);
+    let command = match matches.and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => cli.command,
         Err(error) => return invalid_command_line(&error).exit(),
     };
@@ -198,15 +206,19 @@ pub fn main() -> ExitCode {
 fn invalid_command_line(error: &clap::Error) -> Outcome {
     let subcommand = error.get(ContextKind::InvalidSubcommand).filter(|_| error.kind() == ErrorKind::InvalidSubcommand);
     if let Some(tool) = subcommand.and_then(|name| AbsentTool::from_name(&name.to_string())) {
-        return Outcome::Wrong(format!("{} is not built in. It {}. {}", tool.name, tool.purpose, tool.advice()));
+        return Outcome::Wrong(tool.advice());
     }
     if subcommand.is_some_and(|name| ToolKind::from_name(&name.to_string()) == Some(ToolKind::Kcat)) {
         return Outcome::Wrong("kcat is not built in. The real kcat works against a steplog broker.".to_owned());
     }
-    if subcommand.is_some_and(|name| ["export", "html"].contains(&name.to_string().as_str())) {
-        return Outcome::Wrong(
-            "`export` and `html` are commands of the npm package: run `npx steplog --help`".to_string(),
-        );
+    if let Some(name) = subcommand.filter(|name| commands::is_only_in_npm(&name.to_string())) {
+        return Outcome::Wrong(format!("`{name}` is a command of the npm package: run `npx steplog {name} --help`"));
+    }
+    let language = language::of_errors(&arguments());
+    if language != Language::English
+        && let Some(message) = language::parse_error(error)
+    {
+        return Outcome::Wrong(message.text(language));
     }
     let _ = error.print();
     if error.use_stderr() { Outcome::Wrong(String::new()) } else { Outcome::Success }

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use super::knobs::Knobs;
-use super::{Outcome, print_output};
+use super::{Outcome, print_output, remark};
 use crate::experiment::{Ran, Report, RunMode, Variant};
-use crate::native::run_mode::{self, Hooks, RunModeError};
+use crate::message::{Argument, Language, Message, message};
+use crate::native::run_mode::{self, Hooks, RunError};
 use crate::node::{Address, Duration};
 use crate::script::syntax::duration;
 use crate::view::report::{self, RunOptions, RunResults};
@@ -24,7 +25,6 @@ Exit status:
 
 The file format is described in docs/experiments.md.";
 
-/// Run an experiment and check its facts.
 #[derive(Debug, clap::Args)]
 #[command(after_help = AFTER_HELP)]
 pub struct Arguments {
@@ -57,34 +57,39 @@ pub struct Arguments {
     /// Print the report as one JSON document.
     #[arg(long)]
     pub json: bool,
+    /// The language of errors and warnings.
+    #[arg(long, value_enum, default_value_t = Language::English)]
+    pub lang: Language,
 }
 
 impl Arguments {
     fn options(&self) -> RunOptions {
         let Arguments { seed, until, time_limit, full, json, .. } = *self;
-        RunOptions { seed, until, time_limit, full, json }
+        RunOptions { seed, until, time_limit, full, json, language: self.lang }
     }
 }
 
-pub(super) fn parse_instant(text: &str) -> Result<Duration, String> {
-    duration(text).ok_or_else(|| "expected a duration, e.g. 3.2s or 900ms".to_string())
+pub(super) fn parse_instant(text: &str) -> Result<Duration, Message> {
+    duration(text).ok_or_else(|| message!("cli-expected-duration"))
 }
 
 /// As `bootstrap.servers`: one address, or several separated by commas.
-fn parse_bootstrap(text: &str) -> Result<String, String> {
+fn parse_bootstrap(text: &str) -> Result<String, Message> {
     for address in text.split(',') {
         let why = match Address::parse(address) {
             Ok(Address { host, port: 1.. }) if !host.is_empty() => continue,
-            Ok(_) => "it needs a host, and a port above 0",
-            Err(why) => why,
+            Ok(_) => message!("cli-incomplete-address"),
+            Err(_) if address.contains(':') => message!("cli-invalid-port"),
+            Err(_) => message!("cli-no-port"),
         };
-        return Err(format!("expected HOST:PORT, several with commas between; {why}"));
+        return Err(message!("cli-expected-addresses", why));
     }
     Ok(text.to_string())
 }
 
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
-    let variant = arguments.knobs.variant_of(&arguments.name).map_err(Outcome::Wrong)?;
+    let variant = arguments.knobs.variant_of(&arguments.name, arguments.lang);
+    let variant = variant.map_err(|error| Outcome::Wrong(error.text(arguments.lang)))?;
     match (arguments.real, &arguments.bootstrap) {
         (true, _) => run_in_real_time(&arguments, &variant, RunMode::Real),
         (_, Some(_)) => run_in_real_time(&arguments, &variant, RunMode::Bootstrap),
@@ -94,7 +99,8 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
 
 /// Our nodes as processes, or an existing cluster.
 fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> Result<(), Outcome> {
-    if let Some(error) = report::unsupported(&variant.experiment, mode) {
+    let language = arguments.lang;
+    if let Some(error) = report::unsupported(&variant.experiment, mode, language) {
         return print_output(error);
     }
     let options = arguments.options();
@@ -102,9 +108,9 @@ fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> 
     let seed = arguments.seed.unwrap_or(experiment.seed);
     let limit = Some(options.limit());
     let ran = if let Some(address) = &arguments.bootstrap {
-        let hooks = Hooks::parse(&arguments.on).map_err(Outcome::wrong)?;
+        let hooks = Hooks::parse(&arguments.on).map_err(|error| Outcome::Wrong(error.to_message().text(language)))?;
         if arguments.on.iter().any(|hook| hook.starts_with("stop=")) {
-            eprintln!("steplog: warning: `--on stop=` is the old name of `pause`; a controlled shutdown is `shutdown`");
+            remark(&message!("cli-old-stop-hook").text(language));
         }
         run_mode::run_on_cluster(Arc::clone(&experiment), seed, limit, address, hooks)
     } else {
@@ -112,9 +118,9 @@ fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> 
             std::env::current_exe().map_err(|error| Outcome::failed("cannot find the steplog executable", error))?;
         run_mode::run_processes(Arc::clone(&experiment), seed, limit, &steplog)
     };
-    let (ran, unfinished) = ran.map_err(|error| match error {
-        RunModeError::CannotDo(text) => Outcome::CannotDo(text),
-        error => Outcome::Failed(error.to_string()),
+    let run_mode::Outcome { ran, unfinished, failure_messages } = ran.map_err(|error| match error {
+        RunError::CannotDo(why) => Outcome::CannotDo(why.text(language)),
+        error => Outcome::Failed(error.to_message().text(language)),
     })?;
     let head = Ran { seed, place: mode, trace_hash: 0, elapsed: ran.elapsed, judged: ran.ended };
     let results = RunResults {
@@ -122,6 +128,7 @@ fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> 
         measures: &ran.measures,
         ended: ran.ended,
         unfinished: &unfinished,
+        failure_messages: &failure_messages,
         remarks: &ran.remarks,
     };
     print_output(report::render(variant, &options, results))

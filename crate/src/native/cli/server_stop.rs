@@ -10,7 +10,6 @@ use crate::native::server_settings::Sources;
 const NAME_THE_NODE: &str =
     "server-stop stops one node. Name it by its server.properties or its log directory: steplog server-stop PATH";
 
-/// Stop one running node with a controlled shutdown (kafka-server-stop)
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
     /// The node's server.properties file, or one of its log directories.

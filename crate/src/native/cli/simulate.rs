@@ -14,7 +14,6 @@ use crate::node::{Rule, RuleText};
 /// A disabled rule must cause a violation within this many seeds.
 const SEEDS_PER_RULE: u64 = 2000;
 
-/// Run random workloads under random faults in virtual time, and check Kafka's guarantees.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
     /// Run this experiment (a name or a path) with each seed, instead of random workloads.

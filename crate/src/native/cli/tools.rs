@@ -45,8 +45,7 @@ impl Subcommand for Arguments {
     fn augment_subcommands(command: clap::Command) -> clap::Command {
         command.subcommands(native_tools().map(|kind| {
             let args = Arg::new("args").num_args(0..).allow_hyphen_values(true).help("--help lists them");
-            let about = format!("{} (kafka-{})", kind.about().trim_end_matches('.'), kind.name());
-            clap::Command::new(subcommand(kind)).about(about).disable_help_flag(true).arg(args)
+            clap::Command::new(subcommand(kind)).disable_help_flag(true).arg(args)
         }))
     }
 
@@ -60,7 +59,7 @@ impl Subcommand for Arguments {
 }
 
 /// kcat runs only in the page.
-fn native_tools() -> impl Iterator<Item = ToolKind> {
+pub fn native_tools() -> impl Iterator<Item = ToolKind> {
     ToolKind::KINDS.iter().copied().filter(|kind| *kind != ToolKind::Kcat)
 }
 
@@ -88,7 +87,7 @@ fn environment(kind: ToolKind, args: &[String]) -> Result<Environment, String> {
     environment.flow_control = true;
     for (file_kind, path) in kind.files(args) {
         let text = text::decode(&std::fs::read(&path).map_err(|error| format!("cannot read {path}: {error}"))?);
-        environment.add_file(file_kind, path, &text)?;
+        environment.add_file(file_kind, path, &text).map_err(|error| error.to_string())?;
     }
     Ok(environment)
 }

@@ -11,11 +11,11 @@ use super::knobs::Knobs;
 use super::run::parse_instant;
 use super::{Outcome, print};
 use crate::lab::Lab;
+use crate::message::Language;
 use crate::node::{Command, ConnId, Duration, EffectKind, Input, Instant, Note, Reply};
 use crate::sim::{self, Cause, Event, EventKind, Fault, Frame, Frames, ProcessId, Store, WriteId};
 use crate::wire::ApiKey;
 
-/// Print every event of a run in virtual time: the trace that the page shows.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
     /// An experiment's name (see `steplog list`), or a path to an experiment.toml.
@@ -34,7 +34,7 @@ pub struct Arguments {
 }
 
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
-    let experiment = arguments.knobs.variant_of(&arguments.name).map_err(Outcome::Wrong)?.experiment;
+    let experiment = arguments.knobs.variant_of(&arguments.name, Language::English).map_err(Outcome::wrong)?.experiment;
     let mut lab = Lab::new(Arc::new(experiment), arguments.seed).map_err(Outcome::wrong)?;
     let mut store = Store::default();
     let warm = lab.warm_up(&mut store);

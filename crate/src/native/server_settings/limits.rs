@@ -70,7 +70,6 @@ pub(in crate::native) fn shell_limits<N>(config: &ServerConfig, refresh: Refresh
     let of_broker = config.listeners.iter().map(|each| listener(each, false));
     let of_controller = config.controller_listeners.iter().map(|each| listener(each, true));
     Limits {
-        write_buffer: None,
         sockets_max: sockets_max(),
         connections: ConnectionLimits { listeners: of_broker.chain(of_controller).collect(), ..Default::default() },
         listener_ports: config

@@ -52,7 +52,7 @@ impl Admin<'_> {
         attempt: impl Fn(&mut Attempt<'_>) -> Attempted<T>,
     ) -> Step<T> {
         let result = self.call_erased(name, &|requests| Ok(Arc::new(attempt(requests)?)))?;
-        result.downcast_ref().cloned().ok_or_else(|| Stop::Error(format!("The call {name} is out of order.")))
+        result.downcast_ref().cloned().ok_or_else(|| Stop::error(format!("The call {name} is out of order.")))
     }
 
     /// The wall clock when the script first got here.

@@ -8,10 +8,23 @@ pub use crate::compat::command_line::{CommandLine, Program, parse};
 pub(super) use crate::sh::base_name;
 
 use super::ToolKind;
+use crate::message::{Message, message};
 use crate::sh::FILTERS;
 
-pub const HELP: &str = "\
-Kafka's tools, each with `--help`
+/// Each section has its heading as a constant and as a message, and its commands.
+macro_rules! help {
+    ($($english:literal, $heading:expr, $commands:literal;)*) => {
+        pub const HELP: &str = concat!($($english, $commands, "\n"),*);
+
+        /// [`HELP`] in every language.
+        pub(crate) fn help() -> Message {
+            Message::joined(vec![$($heading, Message::verbatim(concat!($commands, "\n"))),*], "")
+        }
+    };
+}
+
+help! {
+    "Kafka's tools, each with `--help`", message!("tool-help-tools"), "
   `kafka-topics              kafka-console-producer`
   `kafka-configs             kafka-console-consumer`
   `kafka-consumer-groups     kafka-groups`
@@ -22,19 +35,19 @@ Kafka's tools, each with `--help`
   `kafka-transactions        kafka-metadata-quorum`
   `kafka-features            kafka-cluster`
   `kafka-producer-perf-test  kafka-consumer-perf-test`
-  `kafka-storage             kcat`
-Nodes
+  `kafka-storage             kcat`";
+    "Nodes", message!("tool-help-nodes"), "
   `docker ps  docker exec NAME COMMAND  jps  ps  kill`
   `docker kill|stop|start|restart|pause|unpause NAME`
   `kafka-server-stop --node-id=N`
-  `kafka-server-start server-N.properties`
-Files and text
+  `kafka-server-start server-N.properties`";
+    "Files and text", message!("tool-help-files"), "
   `ls cd pwd cat vi cp mv rm mkdir touch`
-  `echo printf seq grep head tail wc sort uniq tee`
-Shell syntax
+  `echo printf seq grep head tail wc sort uniq tee`";
+    "Shell syntax", message!("tool-help-syntax"), "
   `| > >> < <<EOF 2>/dev/null ; && || $(…) $NAME`
-  `export for sleep clear`
-";
+  `export for sleep clear`";
+}
 
 const OTHER_COMMANDS: &str = "kafka-dump-log kafka-run-class kafka-server-start kafka-server-stop docker jps ps kill ls cd pwd vi cp \
                               mv rm mkdir touch echo printf seq tee export sleep clear help";
@@ -66,4 +79,12 @@ impl DockerVerb {
 pub fn command_names() -> Vec<String> {
     let others = OTHER_COMMANDS.split(' ').chain(FILTERS.map(|(name, ..)| name)).map(str::to_owned);
     ToolKind::KINDS.iter().map(|kind| kind.script()).chain(others).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_constant_is_the_english_help() {
+        assert_eq!(super::help().to_string(), super::HELP);
+    }
 }

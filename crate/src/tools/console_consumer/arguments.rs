@@ -87,7 +87,7 @@ fn offset(options: &Options) -> Step<SeekTo> {
             ("earliest", _) => Ok(SeekTo::Beginning),
             ("latest", _) => Ok(SeekTo::End),
             (_, Ok(offset @ 0..)) => Ok(SeekTo::Offset(offset)),
-            _ => Err(Stop::Usage(format!(
+            _ => Err(Stop::from(format!(
                 "The provided offset value '{offset}' is incorrect. Valid values are 'earliest', 'latest', or a \
                  non-negative long."
             ))),
@@ -114,7 +114,7 @@ pub fn given_config(invocation: &Invocation, old_file_flag: &str) -> Step<Proper
         && let Some(property) = config.insert("group.id".into(), flag.into()).filter(|property| property != flag)
     {
         let ids = hash_order([flag.to_owned(), property], |id| id).join("', '");
-        return Err(Stop::Usage(format!(
+        return Err(Stop::from(format!(
             "The group ids provided in different places (directly using '--group', via '--consumer-property', or via \
              '--{old_file_flag}') do not match. Detected group ids: '{ids}'"
         )));
@@ -135,7 +135,7 @@ pub fn config(invocation: &Invocation) -> Step<Properties> {
     if options.has("from-beginning") {
         let reset = config.entry("auto.offset.reset".into()).or_insert_with(|| "earliest".into());
         if reset != "earliest" {
-            return Err(Stop::Error(format!(
+            return Err(Stop::error(format!(
                 "Can't simultaneously specify --from-beginning and 'auto.offset.reset={reset}', please remove one option"
             )));
         }

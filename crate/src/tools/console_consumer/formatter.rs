@@ -3,6 +3,7 @@
 use bytes::Bytes;
 
 use super::coordinator_records::CoordinatorRecords;
+use crate::message::{Message, message};
 use crate::node::{ConsumerRecord, Exception, FetchedBatch};
 use crate::record::{Batch, TimestampType};
 use crate::tools::console::{Invocation, Properties, Step, is_true};
@@ -46,11 +47,11 @@ impl Formatter {
             "TransactionLogMessageFormatter" => records(Coordinator::Transaction, 0..=0),
             SHARE_STATE_FORMATTER => records(Coordinator::Share, 0..=1),
             "NoOpMessageFormatter" => Formatter::NoOp,
-            _ => return Err(format!("steplog does not support the formatter {}.", class.unwrap_or(name)).into()),
+            _ => return Err(message!("tool-unsupported-formatter", class = class.unwrap_or(name)).into()),
         };
         let current = format!("{PACKAGE}{}.{name}", if name == SHARE_STATE_FORMATTER { ".group.share" } else { "" });
         match class.filter(|class| *class != current) {
-            Some(class) => Err(format!("Kafka 4 has no class {class}. Use {current} instead.").into()),
+            Some(class) => Err(message!("tool-renamed-class", class, current).into()),
             None => Ok(formatter),
         }
     }
@@ -99,14 +100,14 @@ enum Deserializer {
 }
 
 impl Deserializer {
-    fn new(class: Option<String>) -> Result<Deserializer, String> {
+    fn new(class: Option<String>) -> Result<Deserializer, Message> {
         let Some(class) = class else { return Ok(Deserializer::Raw) };
         let name = class.strip_prefix("org.apache.kafka.common.serialization.").unwrap_or_default();
         let integers = [("ShortDeserializer", 2), ("IntegerDeserializer", 4), ("LongDeserializer", 8)];
         match integers.into_iter().find(|(class, _)| *class == name) {
             Some((class, size)) => Ok(Deserializer::Integer { class, size }),
             None if name == "StringDeserializer" => Ok(Deserializer::String),
-            None => Err(format!("steplog does not support the deserializer {class}.")),
+            None => Err(message!("tool-unsupported-deserializer", class)),
         }
     }
 
@@ -144,7 +145,7 @@ pub struct DefaultFormatter {
 }
 
 impl DefaultFormatter {
-    fn new(mut properties: Properties) -> Result<DefaultFormatter, String> {
+    fn new(mut properties: Properties) -> Result<DefaultFormatter, Message> {
         let mut is_printed =
             |name: &str| properties.remove(name).map_or(name == "print.value", |value| is_true(&value));
         let columns = COLUMNS.into_iter().filter(|(name, _)| is_printed(name)).map(|(_, column)| column).collect();
@@ -162,9 +163,7 @@ impl DefaultFormatter {
             headers: headers?,
         };
         match properties.keys().next() {
-            Some(name) => {
-                Err(format!("{name} is not a formatter property. Consumer configuration goes in --command-property."))
-            }
+            Some(name) => Err(message!("tool-not-formatter-property", name)),
             None => Ok(formatter),
         }
     }

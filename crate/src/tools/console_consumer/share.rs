@@ -7,6 +7,7 @@ use super::arguments::{
 use super::{ConsoleConsumer, SHARE_LOGGER, UNKNOWN_ERROR};
 use crate::client::{Client, ConfigError, ShareConsumerSettings};
 use crate::config::GROUP_KEYS;
+use crate::message::message;
 use crate::node::{AcknowledgeType, Command, SubscribeTo};
 use crate::tools::console::{Console, Invocation, Step, Stop};
 use crate::tools::embedded::Embedded;
@@ -62,9 +63,9 @@ pub fn start(invocation: &Invocation, console: &mut Console) -> Step<ConsoleCons
                 console.log("ERROR", SHARE_LOGGER, UNKNOWN_ERROR);
                 Stop::Throw(exception)
             }
-            ConfigError::UnknownKey { key, .. } if GROUP_KEYS.find(&key).is_some() => Stop::Error(format!(
-                "{key} is a group config. Use kafka-configs --group ID --alter --add-config {key}=VALUE."
-            )),
+            ConfigError::UnknownKey { key, .. } if GROUP_KEYS.find(&key).is_some() => {
+                Stop::Error(message!("tool-group-config", key))
+            }
             error => Stop::from(error),
         })?;
     let mut client = Embedded::new(Client::share_consumer(NAME, settings, invocation.environment.seed));

@@ -1,6 +1,7 @@
 //! The CSV that `--export` prints and `--from-file` reads: rows of `[GROUP,]TOPIC,PARTITION,OFFSET` (CsvUtils).
 
 use super::reset::Plan;
+use crate::message::{Message, message};
 use crate::node::TopicPartition;
 use crate::pasted::with_line_feeds;
 use crate::tools::table::join;
@@ -19,29 +20,27 @@ pub fn line(fields: &[String]) -> String {
 /// The offsets of one group. Rows without a group apply only if the command names no other.
 ///
 /// Every row must have the columns of the first: `t,1,1,200` would otherwise pass as a row of the group `t`.
-pub fn plan(csv: &str, group: &str, is_only_group: bool) -> Result<Plan, String> {
+pub fn plan(csv: &str, group: &str, is_only_group: bool) -> Result<Plan, Message> {
     let (mut plan, mut first) = (Plan::new(), None);
-    for (number, line) in (1..).zip(with_line_feeds(csv).lines()) {
-        let invalid =
-            |why: &str| format!("Line {number} of --from-file is not [GROUP,]TOPIC,PARTITION,OFFSET: {line}\n{why}");
-        let fields = fields(line).ok_or_else(|| invalid("A quote is not closed."))?;
+    for (number, line) in (1_usize..).zip(with_line_feeds(csv).lines()) {
+        let invalid = |why| Message::joined(vec![message!("tool-csv-line", number, line), why], "\n");
+        let fields = fields(line).ok_or_else(|| invalid(message!("tool-csv-open-quote")))?;
         let (applies, topic, partition, offset) = match &fields[..] {
             [] => continue,
             [topic, partition, offset] => (is_only_group, topic, partition, offset),
-            [named, _, _, _] if named.is_empty() && named != group => return Err(invalid("Its group is empty.")),
+            [named, _, _, _] if named.is_empty() && named != group => {
+                return Err(invalid(message!("tool-csv-empty-group")));
+            }
             [named, topic, partition, offset] => (named == group, topic, partition, offset),
-            [_] | [_, _] => return Err(invalid("A field is missing or empty.")),
-            _ => return Err(invalid("Write three or four fields, separated by commas.")),
+            [_] | [_, _] => return Err(invalid(message!("tool-csv-missing-field"))),
+            _ => return Err(invalid(message!("tool-csv-extra-field"))),
         };
         let (first_number, columns) = *first.get_or_insert((number, fields.len()));
         if fields.len() != columns {
-            return Err(invalid(&format!("It has {} fields, but line {first_number} has {columns}.", fields.len())));
+            return Err(invalid(message!("tool-csv-other-columns", count = fields.len(), first_number, columns)));
         }
-        let not_a_number = |name: &str, field: &str| {
-            invalid(&format!("`{field}` stands where the {name} belongs. Write it as plain digits, and no header row."))
-        };
-        let partition = partition.parse().map_err(|_| not_a_number("partition", partition))?;
-        let offset = offset.parse().map_err(|_| not_a_number("offset", offset))?;
+        let partition = partition.parse().map_err(|_| invalid(message!("tool-csv-partition", partition)))?;
+        let offset = offset.parse().map_err(|_| invalid(message!("tool-csv-offset", offset)))?;
         if applies {
             plan.insert(TopicPartition { topic: topic.clone(), partition }, offset);
         }

@@ -16,6 +16,7 @@ use self::input::Input;
 use self::options::Options;
 use self::output::Output;
 use crate::disk::DiskError;
+use crate::message::Message;
 
 pub(crate) use batches::BatchLine;
 pub use input::Files;
@@ -54,6 +55,14 @@ pub fn run(arguments: &[String], files: &mut dyn Files, sink: &mut Sink<'_>) -> 
     i32::from(out.has_failed)
 }
 
+/// If the arguments are invalid, the error that is all that [`run`] prints.
+pub(crate) fn usage_error(arguments: &[String]) -> Option<Message> {
+    match options::parse(arguments) {
+        Ok(given) if given.has("help") || given.has("version") => None,
+        given => given.and_then(|given| Options::of(&given)).err(),
+    }
+}
+
 fn dump_all(arguments: &[String], files: &mut dyn Files, out: &mut Output<'_, '_>) -> Result<(), Failure> {
     let given = options::parse(arguments);
     match &given {
@@ -66,7 +75,7 @@ fn dump_all(arguments: &[String], files: &mut dyn Files, out: &mut Output<'_, '_
                     out.report(dumped)?;
                 }
             }
-            Err(message) => out.report(Err(Failure::Error(message)))?,
+            Err(message) => out.report(Err(Failure::Error(message.to_string())))?,
         },
     }
     out.print_findings()?;

@@ -1,6 +1,7 @@
 //! The flags of `kafka-dump-log.sh`.
 
 use super::decoders::Decoder;
+use crate::message::{Message, message};
 use crate::tools::options::{self, Flag, Usage};
 use crate::tools::record_types::Coordinator;
 
@@ -46,7 +47,7 @@ pub fn flags() -> Vec<String> {
 }
 
 /// Parses the arguments, with each plain path as one more `--files`.
-pub(super) fn parse(arguments: &[String]) -> Result<options::Options, String> {
+pub(super) fn parse(arguments: &[String]) -> Result<options::Options, Message> {
     let mut is_value = false;
     let arguments = arguments.iter().map(|argument| {
         let name = argument.trim_start_matches('-');
@@ -71,13 +72,13 @@ pub(super) struct Options {
 }
 
 impl Options {
-    pub fn of(given: &options::Options) -> Result<Options, String> {
+    pub fn of(given: &options::Options) -> Result<Options, Message> {
         for flag in ["key-decoder-class", "value-decoder-class"] {
             if let Some(class) = given.value(flag).filter(|class| *class != STRING_DECODER) {
-                return Err(format!("--{flag} {class} is not supported: the only class is {STRING_DECODER}"));
+                return Err(message!("tool-unsupported-decoder", flag, class, supported = STRING_DECODER));
             }
         }
-        given.required("files")?;
+        given.required("files").map_err(Message::verbatim)?;
         let files = given.values("files").into_iter().flat_map(|list| list.split(','));
         let decoder = DECODERS.into_iter().find(|(flag, _)| given.has(flag)).map(|(_, decoder)| decoder);
         Ok(Options {
@@ -87,7 +88,7 @@ impl Options {
             skip_record_metadata: given.has("skip-record-metadata"),
             verify_index_only: given.has("verify-index-only"),
             index_sanity_check: given.has("index-sanity-check"),
-            max_bytes: given.number("max-bytes")?,
+            max_bytes: given.number("max-bytes").map_err(Message::verbatim)?,
         })
     }
 }

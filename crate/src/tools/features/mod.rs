@@ -71,7 +71,7 @@ fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         check(response.error_code, None)?;
         Ok(response)
     });
-    let response = rethrow(response, |exception| Stop::Error(java::to_string(&exception)))?;
+    let response = rethrow(response, |exception| Stop::error(java::to_string(&exception)))?;
     let epoch = response.finalized_features_epoch;
     let epoch = if epoch < 0 { "-".to_owned() } else { epoch.to_string() };
     let mut lines = BTreeSet::new();

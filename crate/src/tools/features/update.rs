@@ -35,7 +35,7 @@ pub fn update(verb: &str, options: &Options, admin: &mut Admin<'_>) -> Step<()> 
         });
     }
     if failures > 0 {
-        return Err(Stop::Error(format!("{failures} out of {} operation(s) failed.", updates.len())));
+        return Err(Stop::error(format!("{failures} out of {} operation(s) failed.", updates.len())));
     }
     Ok(())
 }

@@ -1,8 +1,10 @@
 //! kcat's options, parsed as getopt does.
 
 use super::error;
+use crate::message::message;
+use crate::sh;
 use crate::tools::FileKind;
-use crate::tools::console::{Console, STDIN, Step, Stop};
+use crate::tools::console::{Console, STDIN, Step, Stop, with_advice};
 use crate::tools::options::Usage;
 
 pub const USAGE: Usage = Usage {
@@ -43,7 +45,7 @@ pub struct Arguments {
 
 impl Arguments {
     pub fn parse(args: &[String]) -> Step<Arguments> {
-        let unknown = |why: String| Stop::Error(format!("Error: unknown argument\nsteplog: kcat {why}; see kcat -h"));
+        let unknown = |advice| Stop::Error(with_advice("Error: unknown argument", advice));
         let (mut parsed, mut args) = (Arguments::default(), args.iter());
         while let Some(arg) = args.next() {
             let mut letters = match arg.strip_prefix('-') {
@@ -52,7 +54,7 @@ impl Arguments {
                     parsed.operands.extend(args.by_ref().cloned());
                     break;
                 }
-                Some(long) if long.starts_with('-') => return Err(unknown(format!("has no option {arg}"))),
+                Some(long) if long.starts_with('-') => return Err(unknown(message!("kcat-no-long-option", arg))),
                 Some(letters) if !letters.is_empty() => letters.chars(),
                 _ => {
                     parsed.operands.push(arg.clone());
@@ -66,11 +68,11 @@ impl Arguments {
                     } else {
                         Some(letters.as_str())
                     };
-                    let value = value.ok_or_else(|| unknown(format!("needs a value after -{letter}")))?;
+                    let value = value.ok_or_else(|| unknown(message!("kcat-needs-value", letter)))?;
                     parsed.options.push((letter, value.to_owned()));
                     break;
                 } else if !SWITCHES.contains(letter) {
-                    return Err(unknown(format!("has no option -{letter} here")));
+                    return Err(unknown(message!("kcat-no-option", letter)));
                 }
                 parsed.options.push((letter, String::new()));
             }
@@ -134,27 +136,12 @@ impl Arguments {
 }
 
 pub fn missing(option: &str) -> Stop {
-    Stop::Error(format!("Error: {option} missing"))
+    Stop::error(format!("Error: {option} missing"))
 }
 
-pub fn unescape(mut text: &str) -> Vec<u8> {
-    let mut bytes = Vec::new();
-    while let Some((before, after)) = text.split_once('\\') {
-        let hex = after.get(1..3).and_then(|digits| u8::from_str_radix(digits, 16).ok());
-        let (byte, length) = match (after.bytes().next(), hex) {
-            (Some(b'n'), _) => (b'\n', 1),
-            (Some(b'r'), _) => (b'\r', 1),
-            (Some(b't'), _) => (b'\t', 1),
-            (Some(b'\\'), _) => (b'\\', 1),
-            (Some(b'x'), Some(byte)) => (byte, 3),
-            _ => (b'\\', 0),
-        };
-        bytes.extend_from_slice(before.as_bytes());
-        bytes.push(byte);
-        text = after.get(length..).unwrap_or_default();
-    }
-    bytes.extend_from_slice(text.as_bytes());
-    bytes
+/// As `echo -e`, and also `\xNN`.
+pub fn unescape(text: &str) -> Vec<u8> {
+    sh::unescape(text, true)
 }
 
 pub fn flags() -> Vec<String> {

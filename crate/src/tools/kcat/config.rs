@@ -2,8 +2,9 @@
 
 use super::arguments::{Arguments, missing};
 use super::error;
+use crate::message::message;
 use crate::tools::Environment;
-use crate::tools::console::{Properties, Step, Stop};
+use crate::tools::console::{Properties, Step, Stop, with_advice};
 
 /// Properties that keep their name. The producer reads `partitioner` itself.
 const SAME: &str = "acks allow.auto.create.topics auto.commit.interval.ms auto.offset.reset batch.size \
@@ -33,19 +34,16 @@ pub fn properties(arguments: &Arguments, environment: &Environment) -> Step<Prop
     }
     for pair in arguments.values('X') {
         let Some((name, value)) = pair.split_once('=') else {
-            return Err(Stop::Error(format!(
-                "% Expected -X property=value, not {pair}, use -X list to display available properties\n\
-                 steplog: kcat has no -X list here. It takes: {SAME}"
-            )));
+            let text = format!("% Expected -X property=value, not {pair}, use -X list to display available properties");
+            return Err(Stop::Error(with_advice(&text, message!("kcat-no-property-list", properties = SAME))));
         };
         let key = name.strip_prefix("topic.").unwrap_or(name);
         let key = match RENAMED.iter().find(|(own, _)| *own == key) {
             Some((_, java)) => java,
             None if SAME.split(' ').any(|same| same == key) => key,
             None => {
-                return Err(error(format!(
-                    "No such configuration property: \"{name}\"\nsteplog: kcat takes only common properties here"
-                )));
+                let text = format!("% ERROR: No such configuration property: \"{name}\"");
+                return Err(Stop::Error(with_advice(&text, message!("kcat-only-common-properties"))));
             }
         };
         let value = match (key, value) {

@@ -5,8 +5,8 @@ use super::config::set_default;
 use super::{error, format, metadata};
 use crate::client::ConsumerSettings;
 use crate::node::{
-    At, CallId, Command, ConnId, ConsoleInput, ConsoleOutput, ConsumerRecord, Duration, Effect, EffectKind,
-    FetchedBatch, Input, Instant, Outbox, RebalanceEvent, Reply, SeekTo, SubscribeTo, TopicPartition,
+    At, CallId, Command, ConnId, ConsoleInput, ConsumerRecord, Duration, Effect, EffectKind, FetchedBatch, Input,
+    Instant, Outbox, RebalanceEvent, Reply, SeekTo, SubscribeTo, TopicPartition,
 };
 use crate::ordered::BTreeSet;
 use crate::tools::Environment;
@@ -77,7 +77,7 @@ impl Consumer {
         };
         if !is_member && !arguments.operands.is_empty() {
             let message = "Error: file/topic list only allowed in producer(-P)/kafkaconsumer(-G) mode";
-            return Err(Stop::Error(message.to_owned()));
+            return Err(Stop::error(message.to_owned()));
         }
         let offset = arguments.value('o').unwrap_or(if is_member { "stored" } else { "beginning" });
         let start = match (offset, offset.strip_prefix("s@").unwrap_or(offset).parse::<i64>()) {
@@ -146,7 +146,7 @@ impl Consumer {
             (input, Some(lookup)) => {
                 lookup.handle(at, input, console, out);
                 let Some(metadata) = lookup.last_result::<MetadataResponse>() else { return Ok(()) };
-                console.output.retain(|output| !matches!(output, ConsoleOutput::Exit(_)));
+                console.take_exit();
                 (self.metadata, self.lookup) = (metadata.clone(), None);
                 connections.iter().for_each(|conn| Outbox::new(at, out).emit(EffectKind::Close(*conn)));
                 self.subscribe(console)?;

@@ -47,5 +47,5 @@ pub(super) fn start(args: &[String], environment: Environment, console: &mut Con
 }
 
 fn error(message: impl Display) -> Stop {
-    Stop::Error(format!("% ERROR: {message}"))
+    Stop::error(format!("% ERROR: {message}"))
 }

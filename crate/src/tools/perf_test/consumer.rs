@@ -2,6 +2,7 @@
 
 use super::{DEFAULT_REPORTING_INTERVAL_MS, MEGABYTE, SIMULATED_RECORDS_MAX, decimal, print_hints, rate};
 use crate::client::ConsumerSettings;
+use crate::message::message;
 use crate::node::{
     At, CallId, Command, ConsumerRecord, Duration, Effect, Input, Instant, Now, RebalanceEvent, Reply, Rng, SubscribeTo,
 };
@@ -94,10 +95,7 @@ impl ConsumerPerfTest {
             console.println(format!("Warning: --{old} is deprecated. Use --{new} instead."));
         }
         if environment.is_simulated && records_wanted > SIMULATED_RECORDS_MAX {
-            console.hint(format!(
-                "Reduced the number of records from {records_wanted} to {SIMULATED_RECORDS_MAX}, the most that a \
-                 simulated test sends."
-            ));
+            console.hint(message!("tool-perf-fewer-consumed", records_wanted, max = SIMULATED_RECORDS_MAX));
             records_wanted = SIMULATED_RECORDS_MAX;
         }
         print_hints(invocation, console);
@@ -139,7 +137,7 @@ impl ConsumerPerfTest {
                 _ if self.closing == Some(call) => console.exit(0),
                 Reply::Polled { records, .. } => self.on_records(at.now, &records, console),
                 Reply::Failed(exception) => {
-                    return console.stop(Stop::Error(format!(
+                    return console.stop(Stop::error(format!(
                         "{}\n{}",
                         exception.message,
                         java::stack_trace(&exception)

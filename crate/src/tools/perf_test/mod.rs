@@ -6,6 +6,7 @@ pub mod producer;
 mod statistics;
 
 use super::console::{Console, Invocation};
+use crate::message::message;
 
 /// The page keeps every event of a run, so a simulated test is small.
 const SIMULATED_RECORDS_MAX: u64 = 2000;
@@ -32,10 +33,10 @@ fn rate(amount: u64, unit: u64, elapsed_ms: u64, digits: u32) -> String {
 /// Says how the results differ from those of Kafka's tool.
 fn print_hints(invocation: &Invocation, console: &mut Console) {
     if invocation.environment.is_simulated {
-        console.hint("Times are simulated. They do not measure a real cluster.");
+        console.hint(message!("tool-perf-simulated"));
     }
     if invocation.options.has("print-metrics") {
-        console.hint("--print-metrics has no effect: this client collects no metrics.");
+        console.hint(message!("tool-perf-no-metrics"));
     }
 }
 

@@ -73,7 +73,7 @@ fn read_file(invocation: &Invocation, console: &mut Console) -> Step<Vec<Bytes>>
     let delimiter = options.value("payload-delimiter").filter(|delimiter| *delimiter != "\\n").unwrap_or("\n");
     let text = text.strip_prefix(delimiter).unwrap_or(text);
     if text.is_empty() {
-        return Err(Stop::Error("File does not exist or empty file provided.".to_owned()));
+        return Err(Stop::error("File does not exist or empty file provided.".to_owned()));
     }
     let entries = text.strip_suffix(delimiter).unwrap_or(text).split(delimiter);
     let entries: Vec<_> = entries.map(|entry| Bytes::copy_from_slice(entry.as_bytes())).collect();

@@ -9,6 +9,8 @@ use crate::tools::admin::Admin;
 use crate::tools::console::{Invocation, Step};
 use crate::tools::java;
 
+pub const PROPOSED_HEADING: &str = "Proposed partition reassignment configuration";
+
 pub fn generate(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     let mut ids = Vec::new();
@@ -37,7 +39,7 @@ pub fn generate(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         }
     }
     admin.console.println(format!(
-        "Current partition replica assignment\n{}\n\nProposed partition reassignment configuration\n{}",
+        "Current partition replica assignment\n{}\n\n{PROPOSED_HEADING}\n{}",
         plan::to_json(&current),
         plan::to_json(&proposed)
     ));

@@ -5,6 +5,8 @@ mod log_dirs;
 mod plan;
 mod throttles;
 
+pub use self::generate::PROPOSED_HEADING;
+
 use self::log_dirs::Locations;
 use self::plan::Assignment;
 use super::admin::{Admin, REQUEST_TIMEOUT_MS, Reassignments, check, requests, result};

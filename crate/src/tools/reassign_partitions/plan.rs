@@ -36,8 +36,8 @@ pub fn topics(plan: &[Assignment]) -> BTreeSet<String> {
     topics
 }
 
-fn invalid(message: String) -> Exception {
-    Exception::new("AdminOperationException", message)
+fn invalid(message: impl ToString) -> Exception {
+    Exception::new("AdminOperationException", message.to_string())
 }
 
 /// The elements of a list that may be absent.

@@ -12,9 +12,9 @@ pub fn reset(options: &Options, scenario: &str, admin: &mut Admin<'_>) -> Step<(
     let id = options.required("group")?;
     match catch(calls::describe_group(admin, id))? {
         Ok((_, group)) if !group.members.is_empty() => {
-            return Err(Stop::Error(format!("Share group '{id}' is not empty.")));
+            return Err(Stop::error(format!("Share group '{id}' is not empty.")));
         }
-        Err(exception) if exception.class != "GroupIdNotFoundException" => return Err(Stop::Error(exception.message)),
+        Err(exception) if exception.class != "GroupIdNotFoundException" => return Err(Stop::error(exception.message)),
         _ => {}
     }
     let current = if options.has("topic") { Vec::new() } else { calls::list_offsets(admin, id)? };

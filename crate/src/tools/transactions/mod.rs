@@ -65,7 +65,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 }
 
 fn failed_to(action: &str, cause: &Exception) -> Stop {
-    Stop::Error(format!("Failed to {action}: {}. Enable debug logging for additional detail.", cause.message))
+    Stop::error(format!("Failed to {action}: {}. Enable debug logging for additional detail.", cause.message))
 }
 
 /// Each transaction with its coordinator.

@@ -121,7 +121,7 @@ fn abort(partition: &TopicPartition, start_offset: i64, admin: &mut Admin<'_>) -
     let Some((_, state)) =
         producers.iter().find(|(_, state)| start_offset >= 0 && state.current_txn_start_offset == start_offset)
     else {
-        return Err(Stop::Error(format!(
+        return Err(Stop::error(format!(
             "Could not find any open transactions starting at offset {start_offset} on partition {name}"
         )));
     };

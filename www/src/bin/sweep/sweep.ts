@@ -16,9 +16,7 @@ const INTERRUPTED = 130;
 const SIGNALS = "INT TERM HUP QUIT BREAK ABRT ALRM VTALRM PROF USR1 USR2 XCPU XFSZ TRAP SYS IO PWR STKFLT".split(" ");
 
 export const sweep: Command = {
-  help: `Run a command many times, and make one of its requests fail each time
-
-Usage: steplog sweep [OPTIONS] -- <COMMAND>...
+  usage: `Usage: steplog sweep [OPTIONS] -- <COMMAND>...
 
 Each run has a fresh cluster, whose addresses are in KAFKA_BOOTSTRAP_SERVERS. The first run has no fault, and must succeed.
 

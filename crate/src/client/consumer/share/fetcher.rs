@@ -6,15 +6,13 @@ use super::ShareConsumer;
 use super::acknowledgements::{Outgoing, Pending};
 use super::acquisition::{Acquisition, Source};
 use super::session::session_with;
-use crate::client::consumer::fetcher::STALE_METADATA_ERRORS;
+use crate::client::consumer::fetch_errors::{STALE_METADATA_ERRORS, fetch_exception};
 use crate::client::consumer::group::Group;
-use crate::client::exceptions::{exception, illegal_state, topic_authorization};
+use crate::client::exceptions::exception;
 use crate::client::metadata::{NewLeader, node_address};
 use crate::client::network::{Completion, Request, Sent};
 use crate::client::outbox::Outbox;
-use crate::client::topics;
 use crate::disk::Slice;
-use crate::node::{Exception, TopicPartition};
 use crate::wire::messages::share::fetch::{
     LeaderIdAndEpoch, NodeEndpoint, PartitionData, ShareFetchRequest, ShareFetchResponse,
 };
@@ -136,7 +134,7 @@ impl ShareConsumer {
         let error = ErrorCode(data.error_code);
         if error.is_error() {
             self.update_leader(source, error, &data.current_leader, nodes, outbox);
-            self.fetch_failure = self.fetch_failure.take().or_else(|| fetch_exception(error, &source.partition));
+            self.fetch_failure = self.fetch_failure.take().or_else(|| fetch_exception(error, &source.partition, None));
             return;
         }
         // Decoding never yields a file slice.
@@ -164,28 +162,9 @@ impl ShareConsumer {
         if STALE_METADATA_ERRORS.contains(&error) {
             metadata.request_update();
         }
-        if matches!(error, ErrorCode::NOT_LEADER_OR_FOLLOWER | ErrorCode::FENCED_LEADER_EPOCH) {
-            let partition = source.partition.clone();
-            let leader = NewLeader { partition, leader: current.leader_id, leader_epoch: current.leader_epoch };
+        if let Some(leader) = NewLeader::reported(error, &source.partition, current.leader_id, current.leader_epoch) {
             let nodes = nodes.iter().filter_map(|node| node_address(node.node_id, node.host.clone(), node.port));
             metadata.update_leadership(vec![leader], nodes.collect(), outbox.event());
-        }
-    }
-}
-
-/// What `poll()` throws for a partition's error, if anything (Kafka's ShareFetchCollector).
-fn fetch_exception(error: ErrorCode, partition: &TopicPartition) -> Option<Exception> {
-    let name = topics::display(partition);
-    match error {
-        _ if STALE_METADATA_ERRORS.contains(&error) => None,
-        ErrorCode::UNKNOWN_LEADER_EPOCH | ErrorCode::UNKNOWN_SERVER_ERROR => None,
-        ErrorCode::TOPIC_AUTHORIZATION_FAILED => Some(topic_authorization(&partition.topic)),
-        ErrorCode::CORRUPT_MESSAGE => {
-            let message = format!("Encountered corrupt message when fetching topic-partition {name}");
-            Some(Exception::new("KafkaException", message))
-        }
-        ErrorCode(code) => {
-            Some(illegal_state(format!("Unexpected error code {code} while fetching from topic-partition {name}")))
         }
     }
 }

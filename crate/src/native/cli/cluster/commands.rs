@@ -23,7 +23,7 @@ const HELP: &str = "kill N, shutdown N, restart N, pause N, resume N, cut N M (b
                     heal N M, leader TOPIC PARTITION, move-leader TOPIC PARTITION N, inject KIND [KEY=VALUE…], \
                     cancel ID, faults, requests [KEY=VALUE…], nodes, help; Ctrl-C stops the cluster";
 
-const NODE_VERBS: [Verb; 5] = [Verb::Kill, Verb::Shutdown, Verb::Restart, Verb::Pause, Verb::Resume];
+const PROCESS_VERBS: [Verb; 5] = [Verb::Kill, Verb::Shutdown, Verb::Restart, Verb::Pause, Verb::Resume];
 
 pub enum Event {
     /// A node became ready or exited.
@@ -143,6 +143,7 @@ impl Nodes {
             (_, []) => return None,
             (_, ["help"]) => Ok(Some(HELP.to_owned())),
             (_, ["nodes"]) => Ok(Some(self.status())),
+            (_, [word @ ("help" | "nodes"), ..]) => Err(format!("{word} takes no arguments")),
             (_, ["leader" | "move-leader", ..]) => self.start_leader_command(&words).map(|()| None),
             (_, [word, ..]) if requests::COMMANDS.contains(word) => match &self.network.clients {
                 Some(proxy) => {
@@ -155,10 +156,13 @@ impl Nodes {
                 [one, other] => self.link([one, other], verb == Verb::CutLink),
                 _ => Err(format!("{word} needs two nodes, e.g. `{word} 1 2`")),
             },
-            (Some(verb), [word, nodes @ ..]) if NODE_VERBS.contains(&verb) => match nodes {
+            (Some(verb), [word, nodes @ ..]) if PROCESS_VERBS.contains(&verb) => match nodes {
                 [node] => self.inject(verb, node),
                 _ => Err(format!("{word} needs one node, e.g. `{word} 1`")),
             },
+            (Some(Verb::PowerCut | Verb::Isolate), [word, ..]) | (_, [word @ ("findings" | "save-report"), ..]) => {
+                Err(format!("{word} needs the npm package's `npx steplog broker`"))
+            }
             _ => Err(format!("unknown command {:?}. Commands: {HELP}", line.trim())),
         };
         // A message can quote a value that contains line breaks.

@@ -28,7 +28,6 @@ const SHUTDOWN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(30)
 /// The default replication factor of `--topic`, as for Kafka's internal topics.
 const REPLICAS: i16 = 3;
 
-/// Run a local cluster, one process per node. Type `help` on stdin for commands that make nodes and requests fail.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
     /// The number of brokers. Their ids start at 1.

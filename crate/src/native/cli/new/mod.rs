@@ -4,15 +4,14 @@ use std::fs::File;
 use std::io::{ErrorKind, Write};
 
 use super::{Outcome, print};
-use crate::view::explanation::Language;
+use crate::message::Language;
 
-/// Write a small, commented lesson to start from.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
     /// The lesson's name or path. The file is NAME.toml.
     name: String,
     /// The language of its texts and comments.
-    #[arg(long, value_enum, default_value_t = Language::En)]
+    #[arg(long, value_enum, default_value_t = Language::English)]
     lang: Language,
 }
 
@@ -23,8 +22,8 @@ pub fn execute(Arguments { name, lang }: Arguments) -> Result<(), Outcome> {
     }
     let path = format!("{stem}.toml");
     let text = match lang {
-        Language::En => include_str!("en.toml"),
-        Language::Zh => include_str!("zh.toml"),
+        Language::English => include_str!("en.toml"),
+        Language::Chinese => include_str!("zh.toml"),
     };
     File::create_new(&path).and_then(|mut file| file.write_all(text.as_bytes())).map_err(|error| {
         match error.kind() {

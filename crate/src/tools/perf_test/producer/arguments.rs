@@ -3,6 +3,7 @@
 use crate::broker::log_manager::random_uuid;
 use crate::client::ProducerSettings;
 use crate::client::exceptions::illegal_argument;
+use crate::message::message;
 use crate::node::{Duration, Rng};
 use crate::tools::console::{Console, Invocation, Properties, Step};
 use crate::tools::options::{COMMAND_CONFIG, Flag, Options, PAIRS, PROPERTIES, TEXT, Usage};
@@ -136,25 +137,26 @@ impl Workload {
     fn reduce(&mut self, console: &mut Console) {
         let record_bytes = self.payloads.truncate(SIMULATED_BYTES_MAX as usize) as u64;
         if record_bytes > SIMULATED_BYTES_MAX {
-            console.hint(format!("Reduced the record size from {record_bytes} to {SIMULATED_BYTES_MAX} bytes."));
+            console.hint(message!("tool-perf-smaller-records", record_bytes, max = SIMULATED_BYTES_MAX));
         }
         let duration_ns = SIMULATED_DURATION_MAX.0 * 1000;
         self.interval_ns = self.interval_ns.min(duration_ns);
         let by_size = SIMULATED_BYTES_MAX / record_bytes.clamp(1, SIMULATED_BYTES_MAX);
         let records_max = SIMULATED_RECORDS_MAX.min(by_size).min(duration_ns / self.interval_ns.max(1));
         if self.records > records_max {
-            console.hint(format!(
-                "Reduced --num-records from {} to {records_max}: a simulated test sends at most \
-                 {SIMULATED_RECORDS_MAX} records and {} MB, for {} seconds.",
-                self.records,
-                SIMULATED_BYTES_MAX / MEGABYTE,
-                SIMULATED_DURATION_MAX.as_ms() / 1000
+            console.hint(message!(
+                "tool-perf-fewer-produced",
+                wanted = self.records,
+                records_max,
+                limit = SIMULATED_RECORDS_MAX,
+                megabytes = SIMULATED_BYTES_MAX / MEGABYTE,
+                seconds = SIMULATED_DURATION_MAX.as_ms() / 1000
             ));
             self.records = records_max;
         }
         if self.warmup_records >= self.records {
             self.warmup_records = self.records / 2;
-            console.hint(format!("Reduced --warmup-records to {}.", self.warmup_records));
+            console.hint(message!("tool-perf-shorter-warmup", records = self.warmup_records));
         }
     }
 }

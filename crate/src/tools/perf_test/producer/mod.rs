@@ -10,6 +10,7 @@ use self::arguments::{SIMULATED_DURATION_MAX, Workload};
 use super::print_hints;
 use super::statistics::Statistics;
 use crate::client::ProducerSettings;
+use crate::message::message;
 use crate::node::{
     At, CallId, Command, Duration, Effect, EffectKind, Input, Instant, Outbox, ProducerRecord, Reply, SliceToken,
     TransactionCommand,
@@ -96,7 +97,7 @@ impl ProducerPerfTest {
         }
         self.wake_at = None;
         if self.deadline.take_if(|deadline| *deadline <= now).is_some() {
-            console.hint("Stopped at the time limit of a simulated test.");
+            console.hint(message!("tool-perf-time-limit"));
             self.print_summary(now, console);
             return console.exit(0);
         }

@@ -1,0 +1,63 @@
+//! `--lang`, and the errors of a command line in that language.
+
+use std::error::Error;
+use std::num::ParseIntError;
+
+use clap::ValueEnum;
+use clap::builder::PossibleValue;
+use clap::error::{ContextKind, ErrorKind};
+
+use crate::message::{Language, Message, message};
+
+impl ValueEnum for Language {
+    fn value_variants<'a>() -> &'a [Language] {
+        &[Language::English, Language::Chinese]
+    }
+
+    fn to_possible_value(&self) -> Option<PossibleValue> {
+        Some(PossibleValue::new(match self {
+            Language::English => "en",
+            Language::Chinese => "zh",
+        }))
+    }
+}
+
+/// The language of a command's errors. It is needed even if the arguments cannot be parsed.
+pub fn of_errors(arguments: &[String]) -> Language {
+    let is_translated = arguments.first().is_some_and(|command| command == "run" || command == "explain");
+    let is_chinese = arguments.windows(2).any(|pair| pair == ["--lang", "zh"] || pair[1] == "--lang=zh");
+    if is_translated && is_chinese { Language::Chinese } else { Language::English }
+}
+
+/// Clap's own texts are only in English.
+pub fn parse_error(error: &clap::Error) -> Option<Message> {
+    let context = |kind| error.get(kind).map(ToString::to_string);
+    // Clap names an option together with its placeholder.
+    let name = |kind| context(kind)?.split(' ').next().map(str::to_owned);
+    let argument = name(ContextKind::InvalidArg)?;
+    let value = context(ContextKind::InvalidValue).unwrap_or_default();
+    Some(match error.kind() {
+        ErrorKind::UnknownArgument if argument.starts_with('-') => {
+            let suggested = context(ContextKind::SuggestedArg);
+            message!("cli-unknown-option", argument).suggesting(&argument, suggested.as_deref())
+        }
+        ErrorKind::UnknownArgument => message!("cli-unexpected-argument", argument = context(ContextKind::InvalidArg)?),
+        ErrorKind::MissingRequiredArgument => {
+            message!("cli-missing-argument", argument = context(ContextKind::InvalidArg)?)
+        }
+        ErrorKind::InvalidValue if value.is_empty() => message!("cli-missing-value", argument),
+        ErrorKind::TooManyValues => message!("cli-takes-no-value", argument),
+        ErrorKind::ArgumentConflict => match name(ContextKind::PriorArg)? {
+            other if other == argument => message!("cli-given-twice", argument),
+            other => message!("cli-conflict", argument, other),
+        },
+        ErrorKind::ValueValidation => {
+            let why = match error.source()? {
+                cause if cause.is::<ParseIntError>() => message!("cli-expected-number"),
+                cause => cause.downcast_ref::<Message>()?.clone(),
+            };
+            Message::verbatim(format!("{argument} {value}")).with_detail(&why)
+        }
+        _ => return None,
+    })
+}

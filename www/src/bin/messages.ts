@@ -1,0 +1,55 @@
+// The errors that `run` and `explain` find outside the engine.
+
+const en = {
+  didYouMean: (name: string) => ` (did you mean \`${name}\`?)`,
+  installNative:
+    "Install it with Rust: `cargo install --locked --path CHECKOUT`, where CHECKOUT is a clone of steplog's repository.",
+  needsNative: (what: string) => `${what} needs the native steplog binary; this is the npm package.`,
+  unknownOption: (option: string, hint: string) => `unknown option ${option}${hint}. See --help.`,
+  unexpectedArgument: (argument: string) => `unexpected argument \`${argument}\`. See --help.`,
+  missingValue: (option: string) => `${option} needs a value. If it begins with a dash, write ${option}=VALUE`,
+  takesNoValue: (option: string) => `${option} takes no value`,
+  givenTwice: (option: string) => `${option} is given twice: choose one value`,
+  conflict: (option: string, other: string) => `${option} cannot be used with ${other}`,
+  expectedSeed: (given: string) => `--seed ${given}: expected a whole number below 2^64`,
+  expectedPair: (given: string, example: string) => `${given}: expected NAME=VALUE, e.g. ${example}`,
+  expectedDuration: (given: string) => `${given}: expected a duration, e.g. 90s or 20min`,
+  expectedExperiment: (example: string) => `expected an experiment's name or file, e.g. \`${example}\``,
+  noSuchExperiment: (name: string, hint: string) =>
+    `there is no experiment \`${name}\`${hint}: see \`steplog list\`, or give the path of a file`,
+  unreadable: (file: string, why: string) => `cannot read ${file}: ${why}`,
+  noSuchFile: "no such file",
+  notRegularFile: "it is not a regular file",
+  tooLarge: (mebibytes: number) => `an experiment file can have at most ${mebibytes} MiB`,
+  notUtf8: "it is not valid UTF-8: save it as UTF-8",
+  errorCount: (count: number, file: string) => `${count} errors in ${file}`,
+  warning: (warning: string) => `warning: ${warning}`,
+};
+
+export type CommandMessages = typeof en;
+
+const zh: CommandMessages = {
+  didYouMean: (name) => `（是不是 \`${name}\`？）`,
+  installNative: "请用 Rust 安装：`cargo install --locked --path CHECKOUT`，其中 CHECKOUT 是 steplog 仓库的克隆目录。",
+  needsNative: (what) => `${what} 需要原生的 steplog 程序，当前运行的是 npm 包。`,
+  unknownOption: (option, hint) => `未知的选项 ${option}${hint}`,
+  unexpectedArgument: (argument) => `多余的参数 \`${argument}\``,
+  missingValue: (option) => `${option} 后面缺少值。以 - 开头的值请写成 ${option}=VALUE`,
+  takesNoValue: (option) => `${option} 不能带值`,
+  givenTwice: (option) => `${option} 出现了两次：请只保留一个值`,
+  conflict: (option, other) => `${option} 不能和 ${other} 同时使用`,
+  expectedSeed: (given) => `--seed ${given}：应为小于 2^64 的非负整数`,
+  expectedPair: (given, example) => `${given}：应为 NAME=VALUE，例如 ${example}`,
+  expectedDuration: (given) => `${given}：应为时长，例如 90s 或 20min`,
+  expectedExperiment: (example) => `缺少参数：实验的名称或文件，例如 \`${example}\``,
+  noSuchExperiment: (name, hint) => `没有名为 \`${name}\` 的实验${hint}：请查看 \`steplog list\`，或给出文件的路径`,
+  unreadable: (file, why) => `无法读取 ${file}：${why}`,
+  noSuchFile: "文件不存在",
+  notRegularFile: "它不是普通文件",
+  tooLarge: (mebibytes) => `实验文件最大 ${mebibytes} MiB`,
+  notUtf8: "文件不是有效的 UTF-8：请另存为 UTF-8",
+  errorCount: (count, file) => `${file} 中有 ${count} 个错误`,
+  warning: (warning) => `警告：${warning}`,
+};
+
+export const commandMessages = { en, zh };
