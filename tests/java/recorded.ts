@@ -62,9 +62,6 @@ const numbers = (text: string, pattern: RegExp): number[] => Array.from(text.mat
 
 const total = (values: number[]): number => values.reduce((sum, value) => sum + value, 0);
 
-/** Whether a new group has committed its starting offsets yet is a matter of timing. */
-const progress = (committed: number[] = []): number[] => (total(committed) > 0 ? committed : []);
-
 function isSubsequence(part: string[], whole: string[]): boolean {
   return whole.reduce((found, line) => found + Number(line === part[found]), 0) === part.length;
 }
@@ -72,8 +69,8 @@ function isSubsequence(part: string[], whole: string[]): boolean {
 /** For each kind of query: what its printed result says, and the same from a recording. */
 const RESULTS: Record<string, [(text: string) => unknown, (kept: Kept) => unknown]> = {
   Group: [
-    (text) => [/state=(\w+), members=\[(.*?)\]/.exec(text)?.slice(1), progress(numbers(text, /@(\d+)/g))],
-    (kept) => [[kept.state, kept.members?.join(", ")], progress(kept.committed)],
+    (text) => [/state=(\w+), members=\[(.*?)\]/.exec(text)?.slice(1), numbers(text, /@(\d+)/g)],
+    (kept) => [[kept.state, kept.members?.join(", ")], kept.committed],
   ],
   Transaction: [
     (text) => [/state=(\w+)/.exec(text)?.[1], ...numbers(text, /producerEpoch=(\d+)/g)],

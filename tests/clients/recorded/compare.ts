@@ -44,8 +44,6 @@ function flatten(value: unknown, path: string): [string, string][] {
     const byMember = value.map(String).sort((a, b) => a.charCodeAt(0) - b.charCodeAt(0));
     return [[path, byMember.join("; ").replace(/\[0, 1]|\[2, 3]/g, "<half>")]];
   }
-  // It reads two partitions, whose leaders in a cluster can respond in either order.
-  if (path.endsWith("/console_consumer_timeout")) return [[path, String(value).split("\n").sort().join("\n")]];
   // Listed by producer id, whose order in a cluster depends on which brokers allocated them.
   if (Array.isArray(value) && /\/producers\w*$/.test(path))
     return [[path, value.map((item) => `\n${JSON.stringify(item)}`).join("")]];
@@ -54,22 +52,25 @@ function flatten(value: unknown, path: string): [string, string][] {
   return [[path, typeof value === "string" ? value : JSON.stringify(value)]];
 }
 
-function normalize(result: unknown, masks: Masks) {
+function normalize(result: unknown, isCluster: boolean) {
+  const masks = isCluster ? [...MASKS, ...CLUSTER_MASKS] : MASKS;
   return new Map(
     flatten(result, "").map(([path, value]) => {
       const text = masks
         .reduce((text, [pattern, replacement]) => text.replace(pattern, replacement), `${path}: ${value}`)
         .slice(path.length + 2);
       // Tables list groups, members and producers in an order that depends on their ids.
-      return [path, /^(GROUP |ProducerId |{"producerId")/m.test(text) ? text.split("\n").sort().join("\n") : text];
+      const isTable = /^(GROUP |ProducerId |{"producerId")/m.test(text);
+      // It reads two partitions, whose leaders can respond in either order.
+      const hasTwoLeaders = isCluster && path.endsWith("/console_consumer_timeout");
+      return [path, isTable || hasTwoLeaders ? text.split("\n").sort().join("\n") : text];
     }),
   );
 }
 
 /** The number of values compared, and a message for each that differs. */
 export function compare(actual: unknown, expected: unknown, nodes: number) {
-  const masks = nodes > 1 ? [...MASKS, ...CLUSTER_MASKS] : MASKS;
-  const [ours, kafka] = [normalize(actual, masks), normalize(expected, masks)];
+  const [ours, kafka] = [normalize(actual, nodes > 1), normalize(expected, nodes > 1)];
   const differences = [...new Set([...kafka.keys(), ...ours.keys()])]
     .filter((path) => ours.get(path) !== kafka.get(path))
     .map(
