@@ -45,3 +45,12 @@ fn a_client_without_java_is_refused_with_the_reason() {
         assert!(stderr(&output).contains(message), "{}", stderr(&output));
     }
 }
+
+#[test]
+fn a_program_creates_the_topics_that_it_uses_and_not_one_that_a_value_spells() {
+    let file = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("two-topics.toml");
+    let client = "client = [{ name = 'P', kind = 'producer', program = 'await send(orders, refunds)' }]";
+    std::fs::write(&file, format!("topic = [{{ name = 'orders' }}, {{ name = 'refunds' }}]\n{client}")).unwrap();
+    let java = stdout(&["java", file.to_str().unwrap(), "P"]);
+    assert_eq!(["orders", "refunds"].map(|topic| java.contains(&format!("NewTopic(\"{topic}\""))), [true, false]);
+}

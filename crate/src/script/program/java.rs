@@ -15,6 +15,7 @@ mod file;
 mod plugins;
 mod send;
 mod source;
+mod topics;
 mod writer;
 
 use writer::{Peer, Writer};

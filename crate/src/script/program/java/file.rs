@@ -3,10 +3,10 @@
 use super::Surroundings;
 use super::admin::new_topic;
 use super::condition::{owner, predecessors};
-use super::source::{Line, collect_identifiers, comment, layout, list, pascal_case, string};
+use super::source::{Line, collect_identifiers, comment, layout, list, pascal_case};
+use super::topics::needs_topic;
 use super::writer::Writer;
 use crate::node::NewTopic;
-use crate::script::program::{ConsumerCall, StatementKind};
 use crate::script::{ClientKind, Topic};
 
 /// Fields and helpers. A section starts with `# NAME` and is included if the code uses that identifier, so it must come
@@ -108,11 +108,9 @@ fn with_margin(margin: &str, line: &str) -> String {
 
 fn main_method(writer: &Writer<'_>) -> String {
     let surroundings = writer.surroundings;
-    let mentions = |text: &str| writer.lines.iter().any(|line| line.text.contains(text));
-    let has_pattern = writer.has(|what| matches!(what, StatementKind::Consumer(ConsumerCall::SubscribePattern(_))));
     let mut preamble = vec!["if (args.length > 0) bootstrapServers = args[0];".to_string()];
     for topic in surroundings.topics {
-        if mentions(&string(&topic.name)) || has_pattern {
+        if writer.program.steps.iter().any(|step| needs_topic(&step.what, &topic.name)) {
             let configs = topic.config.iter().map(|(key, value)| (key.clone(), value.clone())).collect();
             let Topic { name, partitions, replication_factor, assignment, .. } = topic.clone();
             let topic = NewTopic { name, partitions, replication_factor, assignment, configs };

@@ -1,0 +1,46 @@
+//! Which topics a program needs. Its Java creates them first.
+
+use crate::node::{AdminCommand, ConfigResource};
+use crate::script::Question;
+use crate::script::expression::Expr;
+use crate::script::program::{ConsumerCall, Offsets, Query, StatementKind, TransactionCall};
+
+pub(super) fn needs_topic(statement: &StatementKind, name: &str) -> bool {
+    let in_question = |question: &Question| question.of.as_ref().is_some_and(|of| of.topic == name);
+    let in_condition = |condition: &Expr| {
+        let mut questions = Vec::new();
+        condition.questions(&mut questions);
+        questions.iter().any(in_question)
+    };
+    match statement {
+        StatementKind::Send(send) => send.topic == name,
+        StatementKind::Assign { topic, .. }
+        | StatementKind::Seek { topic, .. }
+        | StatementKind::Drain { topic }
+        | StatementKind::Query { query: Query::EndOffsets(topic), .. }
+        | StatementKind::Admin(
+            AdminCommand::AlterConfigs { resource: ConfigResource::Topic(topic), .. }
+            | AdminCommand::CreatePartitions { topic, .. },
+        ) => topic == name,
+        StatementKind::Query { query: Query::Position(partition), .. }
+        | StatementKind::Transaction(TransactionCall::SendOffsets(Offsets::Explicit(partition, _)))
+        | StatementKind::Consumer(
+            ConsumerCall::SeekToTimestamp { partition, .. }
+            | ConsumerCall::CommitSync(Offsets::Explicit(partition, _))
+            | ConsumerCall::CommitAsync(Offsets::Explicit(partition, _)),
+        )
+        | StatementKind::Admin(
+            AdminCommand::ElectLeaders { partition, .. }
+            | AdminCommand::DeleteRecords { partition, .. }
+            | AdminCommand::Reassign { partition, .. },
+        ) => partition.topic == name,
+        StatementKind::Consumer(ConsumerCall::Subscribe(topics))
+        | StatementKind::Admin(AdminCommand::DeleteTopics { topics }) => topics.iter().any(|topic| topic == name),
+        StatementKind::Consumer(ConsumerCall::SubscribePattern(_)) => true,
+        // The call must fail for a topic that the experiment declares.
+        StatementKind::Admin(AdminCommand::CreateTopics { topics }) => topics.iter().any(|topic| topic.name == name),
+        StatementKind::Ask { question, .. } => in_question(question),
+        StatementKind::WaitUntil(condition) => in_condition(condition),
+        _ => false,
+    }
+}
