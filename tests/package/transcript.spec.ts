@@ -28,7 +28,8 @@ const FILES = {
   "two-errors.toml": ORDERS.replace("repeat 3:", "flsh\nrepeat 3:").replace("close", "clse"),
   "unknown-key.toml": ORDERS.replace("compression.type", "compression.typ"),
   "failing.toml": ORDERS.replace("close", "close\nawait send(orders, late)"),
-  "unreached-step.toml": `${ORDERS}[[step]]\nwhen = "count(ok) == 4"\ntext = "a"\n`,
+  "unreached-step.toml": ORDERS + '[[step]]\nwhen = "count(ok) == 4"\ntext = "a"\n'.repeat(3),
+  "wide.toml": `topic = [{ name = "t" }]\n[[client]]\nname = "P"\nkind = "producer"\nprogram = '''send(t, "绿茶")\nawait send(t, a)'''`,
   "real-only.toml": `places = ["real"]\n${ORDERS}`,
 };
 

@@ -8,7 +8,7 @@ no-such-node = 没有节点 { $id }
 
 pasted-invisible = 不可见字符 { $code }，可能是粘贴带来的，请删除
 pasted-space = 特殊空格 { $code }，可能是粘贴带来的，请改用半角空格
-pasted-dash = 破折号 `{ $dash }`（{ $code }），可能是粘贴带来的，请改用 `-` 或 `--`
+pasted-dash = 横线 `{ $dash }`（{ $code }），可能是粘贴带来的，请改用 `-` 或 `--`
 pasted-punctuation = 字符 `{ $found }`（{ $code }），请改用 `{ $ascii }`
 pasted-entity = HTML 实体 `{ $entity }`，可能是粘贴带来的，请改用 `{ $meaning }`
 pasted-code-fence = Markdown 的代码围栏，请删除带 ``` 的行

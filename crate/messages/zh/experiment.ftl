@@ -120,7 +120,7 @@ file-reserved-knob-value = `knob` 和 `else` 是分支的保留键：请给这�
 file-duplicate-knob-value = 这个取值出现了两次：请删除一个
 file-nested-too-deeply = 嵌套超过了 { $max } 层
 file-invalid-switch = `knob` 必须是带引号的 [[knob]] 名称
-file-missing-case = `{ $name }` 的分支缺少一种情况：请添加 `{ $key } = …` 或 `else = …`
+file-missing-case = `{ $name }` 有一个取值没有对应的内容：请添加 `{ $key } = …` 或 `else = …`
 file-no-knobs = 没有名为 `{ $name }` 的 knob：这个实验没有 knob
 file-unknown-knob = 没有名为 `{ $name }` 的 knob
 file-its-knobs = 现有的 knob 是 { $knobs }

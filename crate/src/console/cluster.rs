@@ -25,8 +25,9 @@ pub(crate) trait Cluster {
     fn add_broker(&mut self, event: EventId) -> Check<i32>;
 
     fn metadata(&self) -> Option<&MetadataImage>;
-    /// The name and partition count of each user topic that exists or is being created.
-    fn partition_counts(&self) -> Vec<(String, i32)>;
+    /// Of the user topics that exist or are being created.
+    fn topic_names(&self) -> Vec<String>;
+    fn partition_count(&self, topic: &str) -> Option<i32>;
     fn check_more_partitions(&self, more: i64) -> Check;
 
     /// Starts a terminal's process, as a new run of its `previous` one if it has had one.
@@ -84,14 +85,6 @@ impl dyn Cluster + '_ {
 
     pub(super) fn hosts(&self) -> Vec<String> {
         self.experiment().cluster.nodes.iter().map(ServerNode::host).collect()
-    }
-
-    pub(super) fn topic_names(&self) -> Vec<String> {
-        self.partition_counts().into_iter().map(|(name, _)| name).collect()
-    }
-
-    pub(super) fn partition_count(&self, topic: &str) -> Option<i32> {
-        self.partition_counts().into_iter().find(|(name, _)| name == topic).map(|(_, count)| count)
     }
 
     pub(super) fn example_topic(&self) -> String {

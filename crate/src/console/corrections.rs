@@ -91,7 +91,23 @@ impl Corrector<'_> {
             let (first, program) = (first.unwrap_or_default(), arguments.after(&program));
             outcome.offers.insert(0, Offer::Corrected { first, program });
         }
+        // A guess must not change another topic.
+        let only_reads = arguments.has("describe") || kind == ToolKind::GetOffsets;
+        if let Some(similar) =
+            arguments.value("topic").filter(|_| only_reads).and_then(|topic| self.similar_topic(topic))
+        {
+            arguments.replace("topic", &["--topic", &similar]);
+            outcome.offers.insert(0, Offer::Corrected { first: String::new(), program: arguments.after(&program) });
+        }
         outcome
+    }
+
+    /// `None` if this topic exists.
+    fn similar_topic(&self, topic: &str) -> Option<String> {
+        let topics = self.cluster.topic_names();
+        nearest_within(topic, topics.iter().map(String::as_str), 1)
+            .filter(|similar| *similar != topic)
+            .map(str::to_owned)
     }
 
     /// Tutorials often count their brokers from 0.
@@ -109,12 +125,8 @@ impl Corrector<'_> {
     fn provide_topic(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) -> Option<String> {
         let mut needed = self.named_partitions(arguments);
         needed.retain(|(topic, _)| check_topic_name(topic).is_ok() && !topic.starts_with("__"));
-        let topics = self.cluster.topic_names();
-        let unknown = needed
-            .first()
-            .filter(|(topic, _)| self.cluster.partition_count(topic).is_none() && !arguments.has("create"));
         if let Some(similar) =
-            unknown.and_then(|(topic, _)| nearest_within(topic, topics.iter().map(String::as_str), 1))
+            needed.first().filter(|_| !arguments.has("create")).and_then(|(topic, _)| self.similar_topic(topic))
         {
             outcome.hints.push(message!("correction-similar-topic", similar));
         }

@@ -92,15 +92,16 @@ impl<'a> Container<'a> {
     }
 
     fn dump(self, args: &[String]) -> Outcome {
-        if let Some(error) = dump_log::usage_error(args) {
-            return Outcome::own_error(error);
-        }
         let mut outcome = Outcome::default();
         let is_too_long = |outcome: &Outcome| outcome.stdout.len() + outcome.stderr.len() > DUMP_BYTES_MAX;
-        outcome.status = dump_log::run(args, &mut self.copy(), &mut |stream, text| {
+        let status = dump_log::try_run(args, &mut self.copy(), &mut |stream, text| {
             *if stream == Stream::Stdout { &mut outcome.stdout } else { &mut outcome.stderr } += text;
             if is_too_long(&outcome) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         });
+        outcome.status = match status {
+            Ok(status) => status,
+            Err(error) => return Outcome::own_error(error),
+        };
         if !is_too_long(&outcome) {
             return outcome;
         }

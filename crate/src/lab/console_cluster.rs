@@ -57,8 +57,12 @@ impl console::Cluster for Scenario {
         self.cluster.metadata()
     }
 
-    fn partition_counts(&self) -> Vec<(String, i32)> {
-        self.topics().into_iter().map(|topic| (topic.name, topic.partitions)).collect()
+    fn topic_names(&self) -> Vec<String> {
+        self.topics().into_iter().map(|topic| topic.name).collect()
+    }
+
+    fn partition_count(&self, topic: &str) -> Option<i32> {
+        Scenario::partition_count(self, topic)
     }
 
     fn check_more_partitions(&self, more: i64) -> Check {

@@ -155,16 +155,18 @@ impl Narrator {
             question: step.question.as_ref().map(|asked| question(asked, &self.presentation)),
         });
         self.evaluated_at = None;
-        if self.steps.len() == self.presentation.steps.len() {
-            let question = self.presentation.steps.iter().find_map(|step| step.question.as_ref());
-            match question.map(|question| answer(question, &observer)).transpose() {
-                Ok(answer) => self.answer = answer,
-                Err(problem) => problems.push(problem),
+        let number = self.steps.len();
+        self.problems.extend(problems.iter().map(|problem| message!("narration-step", number, problem)));
+        if number == self.presentation.steps.len() {
+            let mut steps = self.presentation.steps.iter().enumerate();
+            if let Some((index, question)) = steps.find_map(|(index, step)| Some((index, step.question.as_ref()?))) {
+                match answer(question, &observer) {
+                    Ok(answer) => self.answer = Some(answer),
+                    Err(problem) => self.problems.push(message!("narration-step", number = index + 1, problem)),
+                }
             }
             self.outcome = Some(observer.outcome(&self.presentation));
         }
-        let number = self.steps.len();
-        self.problems.extend(problems.iter().map(|problem| message!("narration-step", number, problem)));
     }
 }
 

@@ -114,3 +114,10 @@ fn a_tools_own_remark_is_translated_but_not_in_a_file() {
     let playground = after("playground-single", "kafka-topics --zookeeper zk:2181 --list 2> errors; cat errors");
     assert!(in_chinese(&playground, "stdout").concat().contains("Kafka 4 has no ZooKeeper"));
 }
+
+#[test]
+fn a_misspelt_topic_can_be_corrected_as_well_as_created() {
+    let offers = after("playground", "kafka-topics BOOTSTRAP --describe --topic order").lines(0, Offer);
+    assert_eq!(offers[0], "kafka-topics --bootstrap-server localhost:9092 --describe --topic orders");
+    assert!(offers[1].contains("--create --if-not-exists --topic order &&"), "{offers:?}");
+}

@@ -121,7 +121,7 @@ text = { en = "Text", zh = "文本" }
         [
             "step 1: placeholder 2 of `text.en` has no value",
             "step 2: part 2 of `check` does not hold: left is 1, right is 2",
-            "step 3: the question's `answer` is 13, which is not one of its choices",
+            "step 1: the question's `answer` is 13, which is not one of its choices",
         ]
     );
 }

@@ -74,7 +74,8 @@ function languageOfErrors([name, ...args]: string[]): Language {
 
 async function main([name, ...args]: string[]): Promise<number> {
   if (name === undefined) throw new UsageError(`expected a command\n\n${HELP}`);
-  if (name === "help" || isHelp(name)) return args[0] ? main([args[0], "--help"]) : print(HELP);
+  if (name === "help" || isHelp(name))
+    return args[0] && !args[0].startsWith("-") ? main([args[0], "--help"]) : print(HELP);
   if (name === "--version" || name === "-V") {
     // The bundle is in dist.
     const manifest = readFileSync(new URL("../package.json", import.meta.url), "utf8");

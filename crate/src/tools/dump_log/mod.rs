@@ -49,34 +49,31 @@ impl From<DiskError> for Failure {
 
 /// Runs the tool. As in Kafka, the exit code is 1 after an error, and 0 if damage did not prevent reading on.
 pub fn run(arguments: &[String], files: &mut dyn Files, sink: &mut Sink<'_>) -> i32 {
-    let mut out = Output::new(sink);
+    try_run(arguments, files, sink).unwrap_or_else(|error| {
+        let _ = sink(Stream::Stderr, &format!("{error}\n"));
+        1
+    })
+}
+
+/// As [`run`], but returns an error in the arguments instead of printing it.
+pub(crate) fn try_run(arguments: &[String], files: &mut dyn Files, sink: &mut Sink<'_>) -> Result<i32, Message> {
+    let (given, mut out) = (options::parse(arguments)?, Output::new(sink));
     // The only failure that is left here is a sink that has had enough.
-    let _ = dump_all(arguments, files, &mut out);
-    i32::from(out.has_failed)
+    let _ = if given.has("help") {
+        out.text += &options::USAGE.help();
+        out.flush()
+    } else if given.has("version") {
+        out.line(format_args!("4.3.0 (steplog {})", env!("CARGO_PKG_VERSION"))).and_then(|()| out.flush())
+    } else {
+        dump_all(&Options::of(&given)?, files, &mut out)
+    };
+    Ok(i32::from(out.has_failed))
 }
 
-/// If the arguments are invalid, the error that is all that [`run`] prints.
-pub(crate) fn usage_error(arguments: &[String]) -> Option<Message> {
-    match options::parse(arguments) {
-        Ok(given) if given.has("help") || given.has("version") => None,
-        given => given.and_then(|given| Options::of(&given)).err(),
-    }
-}
-
-fn dump_all(arguments: &[String], files: &mut dyn Files, out: &mut Output<'_, '_>) -> Result<(), Failure> {
-    let given = options::parse(arguments);
-    match &given {
-        Ok(given) if given.has("help") => out.text += &options::USAGE.help(),
-        Ok(given) if given.has("version") => out.line(format_args!("4.3.0 (steplog {})", env!("CARGO_PKG_VERSION")))?,
-        _ => match given.and_then(|given| Options::of(&given)) {
-            Ok(options) => {
-                for path in &options.files {
-                    let dumped = dump_file(path, &options, files, out);
-                    out.report(dumped)?;
-                }
-            }
-            Err(message) => out.report(Err(Failure::Error(message.to_string())))?,
-        },
+fn dump_all(options: &Options, files: &mut dyn Files, out: &mut Output<'_, '_>) -> Result<(), Failure> {
+    for path in &options.files {
+        let dumped = dump_file(path, options, files, out);
+        out.report(dumped)?;
     }
     out.print_findings()?;
     out.flush()

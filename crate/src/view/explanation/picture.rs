@@ -1,5 +1,7 @@
 //! A scene as lines of text.
 
+use unicode_width::UnicodeWidthStr;
+
 use crate::experiment::CellText;
 use crate::message::Language;
 use crate::node::{RecordState, TopicPartition};
@@ -57,9 +59,12 @@ fn partition(view: &PartitionView, cells: CellText) -> Vec<String> {
         let row = view.columns.iter().enumerate().map(|(index, column)| cell(replica, index, column, cells));
         table.push((format!("broker {}", replica.node), row.collect(), format!("HW {}", replica.high_watermark)));
     }
-    let width = |index: usize| table.iter().filter_map(|(_, row, _)| Some(row.get(index)?.chars().count())).max();
+    let width = |index: usize| table.iter().filter_map(|(_, row, _)| Some(row.get(index)?.width())).max();
     let rows = table.iter().map(|(name, row, end)| {
-        let padded = row.iter().enumerate().map(|(index, text)| format!("{text:<0$}  ", width(index).unwrap_or(0)));
+        let padded = row
+            .iter()
+            .enumerate()
+            .map(|(index, text)| text.clone() + &" ".repeat(width(index).unwrap_or(0) - text.width() + 2));
         format!("  {name:<10}{}{end}", padded.collect::<String>())
     });
     std::iter::once(heading).chain(rows).chain(view.shares.iter().flat_map(share)).collect()
