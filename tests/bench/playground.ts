@@ -24,7 +24,7 @@ async function open(preset: string) {
   const runTo = (us: number): void => {
     session.runUntil(us);
     const { stopped } = session.work(Infinity);
-    if (stopped !== undefined) throw new Error(stopped);
+    if (stopped !== undefined) throw new Error(stopped.en);
     session.seek(us);
   };
   runTo(0);

@@ -19,13 +19,13 @@ const TERMS: [preferred: string, avoided: RegExp, exceptIn?: RegExp][] = [
 ];
 
 /** Without the anchors, which keep their released spelling. */
-const lines = ["book", "www/src", "www/scripts", "crate/src"]
+const lines = ["book", "www/src", "www/scripts", "crate/src", "crate/messages"]
   .flatMap((directory) =>
     readdirSync(join(root, directory), { recursive: true, encoding: "utf8" }).map(
       (name) => `${directory}/${name.replaceAll("\\", "/")}`,
     ),
   )
-  .filter((file) => /\.(md|toml|ts|rs)$/.test(file) && file !== SEARCH_WORDS)
+  .filter((file) => /\.(md|toml|ts|rs|ftl)$/.test(file) && file !== SEARCH_WORDS)
   .flatMap((file) =>
     readFileSync(join(root, file), "utf8")
       .replaceAll(/\{#.*?\}|\.md#.*?\)/g, "")

@@ -57,7 +57,7 @@ function outcomeOf(link: URLSearchParams): Released["outcome"] {
   return {
     ...outcome,
     topics: Object.fromEntries(session.controls().topics.map(({ name, partitions }) => [name, partitions])),
-    errors: session.journal().flatMap(({ error }) => error?.split(":")[0] ?? []),
+    errors: session.journal().flatMap(({ error }) => error?.en.split(":")[0] ?? []),
     printed: lines.filter(({ kind }) => kind === "stdout").map(({ text }) => text),
   };
 }

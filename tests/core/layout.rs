@@ -3,6 +3,8 @@
 use std::path::{Path, PathBuf};
 
 const LAYERS: &[&str] = &[
+    "compact",
+    "sorting",
     "message",
     "pasted",
     "spelling",
@@ -43,10 +45,10 @@ fn layer(module: &str) -> Option<usize> {
     LAYERS.iter().position(|name| *name == module)
 }
 
-fn rust_files(path: PathBuf) -> Vec<PathBuf> {
+pub fn files(path: PathBuf, extension: &str) -> Vec<PathBuf> {
     match path.read_dir() {
-        Ok(entries) => entries.flat_map(|entry| rust_files(entry.unwrap().path())).collect(),
-        Err(_) if path.extension().is_some_and(|extension| extension == "rs") => vec![path],
+        Ok(entries) => entries.flat_map(|entry| files(entry.unwrap().path(), extension)).collect(),
+        Err(_) if path.extension().is_some_and(|own| own == extension) => vec![path],
         Err(_) => Vec::new(),
     }
 }
@@ -72,7 +74,7 @@ fn references(source: &str, depth: usize) -> Vec<&'static str> {
 fn a_module_imports_only_from_the_layers_before_it() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("crate/src");
     let mut violations = Vec::new();
-    for file in rust_files(root.clone()) {
+    for file in files(root.clone(), "rs") {
         let path = file.strip_prefix(&root).unwrap().with_extension("");
         let modules: Vec<&str> = path.iter().map(|name| name.to_str().unwrap()).filter(|name| *name != "mod").collect();
         if ["lib", "main"].contains(&modules[0]) {

@@ -1,6 +1,7 @@
 //! Tests of single components through their public API, without the simulator or sockets.
 
 mod broker;
+mod catalogs;
 mod client;
 mod dump_log;
 mod fuzz;

@@ -1,36 +1,27 @@
-// The Chinese translations of the engine's messages: none is missing for a damaged file, and none is out of date.
+// The engine's messages in Chinese. The build checks the catalogs, but not that no English gets past them.
 import assert from "node:assert/strict";
-import { readFileSync, readdirSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
 import * as engine from "../../www/pkg/steplog.js";
 import { root } from "../../www/scripts/root.mjs";
-import { CONSOLE_HINTS } from "../../www/src/messages/engine/console.js";
-import { FILE_ERRORS } from "../../www/src/messages/engine/file.js";
-import { LIVE_ERRORS } from "../../www/src/messages/engine/live.js";
-import { PROGRAM_ERRORS } from "../../www/src/messages/engine/program.js";
-import { RUN_ERRORS } from "../../www/src/messages/engine/run.js";
-import { toChinese } from "../../www/src/messages/engine/translate.js";
+import { messageOf } from "../../www/src/error-message.js";
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 
 engine.initSync({ module: readFileSync(join(root, "www/pkg/steplog_bg.wasm")) });
 
-test("a message is translated clause by clause, and names stay as they are", () => {
-  for (const [english, chinese] of [
-    [
-      "a.toml:3:8: there is no client `a list` (did you mean `client`?) (with acks=all)",
-      "a.toml:3:8: 没有名为 `a list` 的客户端（是不是 `client`？）（当 acks=all 时）",
-    ],
-    [
-      "this is a list of numbers, but a bar must be a number: use count(…)",
-      "这里是数字列表，但柱形必须是数字：请使用 count(…)",
-    ],
-    ["`goal` must be a string", "`goal` 必须是字符串"],
-    ["Invalid value x for configuration acks: String must be one of: all, -1, 0, 1"],
-  ])
-    assert.equal(toChinese(english ?? ""), chinese ?? english);
+test("an error of the engine has both languages, and names stay as they are", () => {
+  const file = `[[client]]\nname = "client"\nkind = "admin"\nprogram = "wait for clint"`;
+  assert.throws(
+    () => engine.compileCatalog({ experiments: [], files: [["a", "a.toml", file]] }),
+    (error) => {
+      assert.match(messageOf(error), /^a.toml:4:\d+: there is no client `clint` \(did you mean `client`\?\)$/);
+      assert.match(messageOf(error, "zh"), /^a.toml:4:\d+: 没有名为 `clint` 的客户端（是不是 `client`？）$/);
+      return true;
+    },
+  );
 });
 
 const DAMAGES: ((line: string) => string)[] = [
@@ -66,24 +57,9 @@ test("every error in a damaged file has a translation", () => {
   for (const lines of FILES.map((file) => read(file).split("\n")))
     for (const [index, line] of lines.entries())
       for (const damaged of new Set(DAMAGES.map((damage) => damage(line)).filter((text) => text.trim() !== line)))
-        for (const { message } of engine.diagnose(lines.with(index, damaged).join("\n"))) messages.add(message);
+        for (const { text } of engine.diagnose(lines.with(index, damaged).join("\n"))) messages.add(text.zh);
   assert.ok(messages.size > 300, `only ${messages.size} messages`);
-  assert.deepEqual([...messages].map(toChinese).filter(isEnglish), []);
-});
-
-test("every translated phrase is still in the crate", () => {
-  const files = readdirSync(join(root, "crate/src"), { recursive: true, encoding: "utf8" });
-  const source = files
-    .filter((file) => /^(experiment|embedded|intercept|view|pasted|sh|tools).*\.rs$/.test(file))
-    .map((file) => read(`crate/src/${file}`).replace(/\\\n\s*/g, ""))
-    .join("\n");
-  // The crate joins some messages from phrases, but never within two words.
-  const pairs = (english: string): string[] => english.replace(/`[^`]*`/g, "`").match(/[a-z]{3,} [a-z]{3,}/g) ?? [];
-  const english = Object.keys({ ...FILE_ERRORS, ...PROGRAM_ERRORS, ...RUN_ERRORS, ...LIVE_ERRORS, ...CONSOLE_HINTS });
-  assert.deepEqual(
-    english.filter((pattern) => !pairs(pattern).every((pair) => source.includes(pair))),
-    [],
-  );
+  assert.deepEqual([...messages].filter(isEnglish), []);
 });
 
 test("the console's help and hints have a translation", () => {
@@ -108,7 +84,9 @@ test("the console's help and hints have a translation", () => {
     while (!session.work(1000).done);
     session.seek(us);
   }
-  const hints = session.terminal(0).lines.flatMap(({ kind, text }) => (kind === "hint" ? toChinese(text) : []));
+  const hints = session
+    .terminal(0)
+    .lines.flatMap(({ kind, text, message }) => (kind === "hint" ? (message?.zh ?? text) : []));
   assert.ok(hints.length > 100, `only ${hints.length} hints`);
   const isProse = (hint: string): boolean =>
     /[a-z]+ [a-z]+ [a-z]+|^[^\p{sc=Han}]*\w[^\p{sc=Han}]*$/u.test(hint.replace(/`[^`]*`/g, ""));

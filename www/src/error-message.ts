@@ -1,25 +1,26 @@
 import type { Language } from "./messages/language.js";
 
-/** For code that does not know the reader's language. Its `message` is the English text. */
+type Texts = Record<Language, string>;
+
+/** For code that does not know the reader's language. Like an error of the engine, its `message` is the English text. */
 export class LocalizedError extends Error {
-  readonly text: (language: Language) => string;
+  readonly texts: Texts;
 
   constructor(text: (language: Language) => string, options?: ErrorOptions) {
     super(text("en"), options);
-    this.text = text;
+    this.texts = { en: this.message, zh: text("zh") };
   }
 }
 
-let toChinese = (message: string): string => message;
+const isTexts = (value: unknown): value is Texts =>
+  typeof value === "object" && value !== null && "en" in value && "zh" in value;
 
-/** The engine's messages are in English. Their translations load with it. */
-export function translateWith(translate: (message: string) => string): void {
-  toChinese = translate;
+/** The texts of anything that was thrown, or of a message from the engine. */
+export function textsOf(error: unknown): Texts {
+  const texts = error instanceof Error && "texts" in error ? error.texts : error;
+  if (isTexts(texts)) return texts;
+  const text = error instanceof Error ? error.message : String(error);
+  return { en: text, zh: text };
 }
 
-/** The text of anything that was thrown, or of a message from the engine. */
-export function messageOf(error: unknown, language: Language = "en"): string {
-  if (error instanceof LocalizedError) return error.text(language);
-  const message = error instanceof Error ? error.message : String(error);
-  return language === "zh" ? toChinese(message) : message;
-}
+export const messageOf = (error: unknown, language: Language = "en"): string => textsOf(error)[language];

@@ -7,6 +7,7 @@
 //! | `viewer`, `links`, `difference` | `view::Viewer` | `view::session::Session` |
 //! | `state` | `Viewer::state` | `Session::scene` |
 //! | `session` | `Session::segment` | `Session::directory` |
+//! | `embedded`, `experiment`, `lab`, `script`, `session` | functions whose errors are English text | those that fail with a `Message` |
 //! | `story` | `view::RecordState`, methods of `Story` and `RecordStory` | `Session::sequence`, `Session::scene` |
 //! | `timeline` | `sim::Timeline`, `sim::Journal` | `view::session::Session` |
 //! | `trace` | `sim::why`, methods of `Event`, `Store` and `Invariants` | `sim::causes` |
@@ -17,8 +18,12 @@
 
 pub mod command_line;
 pub mod difference;
+mod embedded;
+mod experiment;
+mod lab;
 mod links;
 mod renamed;
+pub mod script;
 mod session;
 pub mod sorted;
 pub mod state;

@@ -472,34 +472,31 @@ fn matches_pattern(text: &str, pattern: &str) -> bool {
 /// Lists up to this length are not shown as ranges: most are sets of replicas, which Kafka prints as `1, 2, 3`.
 const WRITTEN_OUT_MAX: usize = 5;
 
-impl std::fmt::Display for Value {
-    /// A long ascending list as ranges of consecutive numbers, `0-141, 145-399`, as in the recorded facts.
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+impl Value {
+    /// A list's items. A long ascending one has ranges of consecutive numbers, such as `0-141`, as in the recorded facts.
+    pub(crate) fn items(&self) -> Option<Vec<String>> {
         let list = match self {
-            Value::Int(int) => return write!(f, "{int}"),
-            Value::Bool(b) => return write!(f, "{b}"),
-            Value::Text(text) => return f.write_str(text),
-            Value::Texts(texts) => return write!(f, "[{}]", texts.join(", ")),
+            Value::Int(_) | Value::Bool(_) | Value::Text(_) => return None,
+            Value::Texts(texts) => return Some(texts.clone()),
             Value::List(list) => list,
         };
-        f.write_str("[")?;
         let has_ranges = list.len() > WRITTEN_OUT_MAX && list.is_sorted_by(|a, b| 0 <= *a && a < b);
-        let mut rest = list.as_slice();
-        while let Some(first) = rest.first() {
-            let run = match has_ranges {
-                false => 1,
-                true => (1..rest.len()).find(|n| rest[*n].checked_sub(*n as i64) != Some(*first)).unwrap_or(rest.len()),
-            };
-            if rest.len() < list.len() {
-                f.write_str(", ")?;
-            }
-            match run {
-                1 => write!(f, "{first}")?,
-                _ => write!(f, "{first}-{}", rest[run - 1])?,
-            }
-            rest = &rest[run..];
+        let item = |run: &[i64]| match run {
+            [first, .., last] => format!("{first}-{last}"),
+            _ => run[0].to_string(),
+        };
+        Some(list.chunk_by(|a, b| has_ranges && a + 1 == *b).map(item).collect())
+    }
+}
+
+impl std::fmt::Display for Value {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Value::Int(int) => write!(f, "{int}"),
+            Value::Bool(b) => write!(f, "{b}"),
+            Value::Text(text) => f.write_str(text),
+            Value::Texts(_) | Value::List(_) => write!(f, "[{}]", self.items().unwrap_or_default().join(", ")),
         }
-        f.write_str("]")
     }
 }
 

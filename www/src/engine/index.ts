@@ -3,7 +3,6 @@
 import codecsFile from "../../pkg/codecs_bg.wasm?url";
 import type { Directory, Session } from "../../pkg/steplog.js";
 import engineFile from "../../pkg/steplog_bg.wasm?url";
-import { translateWith } from "../error-message.js";
 import { loadShares } from "../views/cluster/load-shares.js";
 import { fetchSiteFile, locate } from "./assets.js";
 import { engineDownload } from "./download.js";
@@ -32,13 +31,11 @@ async function loadWasm<Bindings extends { default: InitWasm }>(
 export let captions: typeof import("../captions.js") | undefined;
 
 export const loadEngine = once(async () => {
-  const [engine, { toChinese }, captionsModule] = await Promise.all([
+  const [engine, captionsModule] = await Promise.all([
     loadWasm(loadChunk(import("../../pkg/steplog.js")), engineFile, (response) => void engineDownload.follow(response)),
-    loadChunk(import("../messages/engine/translate.js")),
     loadChunk(import("../captions.js")),
     loadShares(),
   ]);
-  translateWith(toChinese);
   captions = captionsModule;
   return engine;
 });

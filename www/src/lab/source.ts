@@ -3,7 +3,7 @@
 import { closest, distance } from "fastest-levenshtein";
 
 import { compiledExperiment, experimentNames, landingPage } from "../engine/assets.js";
-import { compile, type Tab } from "../engine/index.js";
+import { compile, loadEngine, type Tab } from "../engine/index.js";
 import { fetchFile } from "../engine/load.js";
 import { once } from "../engine/once.js";
 import { LocalizedError, messageOf } from "../error-message.js";
@@ -52,7 +52,7 @@ export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
   if (inline) {
     const name = lab.id || "inline";
     const explain = (error: unknown): never => {
-      if (!hasMarkdownOutput(script) || !messageOf(error).startsWith(SCRIPT_NAME)) throw error;
+      if (!hasMarkdownOutput(script)) throw error;
       throw new LocalizedError((language) => `${text.errors.markdown}\n\n${messageOf(error, language)}`, {
         cause: error,
       });
@@ -61,7 +61,8 @@ export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
       name,
       key: inline,
       storyboards: async (seed) => storyboard && Storyboards.ofFile(storyboard, Promise.resolve(inline), seed),
-      load: () => compileFile(name, script ? SCRIPT_NAME : CODE_BLOCK_NAME, inline, text).catch(explain),
+      load: () =>
+        loadEngine().then(() => compileFile(name, script ? SCRIPT_NAME : CODE_BLOCK_NAME, inline, text).catch(explain)),
     };
   }
   // embed.html sets the attribute for a watched file, whose URL is not the name that its author knows.

@@ -1,6 +1,6 @@
 // The way from one step of a lesson to the next, as a sequence of phases. Each is drawn on a scene of the storyboard.
 
-import type { Message, Scene, Shot, Tab, Wait } from "../engine/index.js";
+import type { Scene, Shot, ShotMessage, Tab, Wait } from "../engine/index.js";
 
 /** Before they are scaled to the length of the step. */
 const PHASE_MS = {
@@ -20,11 +20,11 @@ export interface Phase {
   shot: Shot;
   ms: number;
   /** In flight. */
-  messages?: Message[];
+  messages?: ShotMessage[];
   wait?: Wait;
 }
 
-export const fails = ({ isLost, error }: Message): boolean => isLost || error !== undefined;
+export const fails = ({ isLost, error }: ShotMessage): boolean => isLost || error !== undefined;
 
 /** Empty if nothing changes. The last shot has no phase: it is what the step shows afterwards. */
 export function phasesOf(shots: Shot[]): Phase[] {

@@ -379,10 +379,9 @@ export class StepLab extends LitElement implements StepLabElement {
     const skipped = [...(this.#linkProblem?.unread ?? []), ...unapplied];
     if (this.#linkProblem?.truncated) return text.linkTruncated;
     if (skipped.length > 0) return text.linkUnapplied(skipped);
-    const translated = (message: string): string => messageOf(message, this.#language);
     const [{ problems }, [warning]] = [state.timeline, state.lesson.warnings];
-    if (warning) return text.warning(translated(warning));
-    return problems.length > 0 ? text.narrationProblems(problems.map(translated)) : "";
+    if (warning) return text.warning(warning[this.#language]);
+    return problems.length > 0 ? text.narrationProblems(problems.map((problem) => problem[this.#language])) : "";
   }
 
   /** Keeps the focus in the lab when a render removes the focused control. */

@@ -12,7 +12,6 @@ import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../custom-element.js";
 import { diagnose, vocabulary } from "../engine/vocabulary.js";
-import { messageOf } from "../error-message.js";
 import type { SavedWork } from "../lab/saved-work.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
@@ -149,8 +148,8 @@ export class StepEditor extends LitElement {
   }
 
   #check({ state: { doc } }: EditorView): Diagnostic[] {
-    const found = diagnose(doc.toString()).map(({ from, to, message, isWarning }): Diagnostic => {
-      const text = messageOf(message, this.language);
+    const found = diagnose(doc.toString()).map(({ from, to, text: texts, isWarning }): Diagnostic => {
+      const text = texts[this.language];
       return isWarning
         ? { from, to, message: labMessages[this.language].warning(text), severity: "warning" }
         : { from, to, message: text, severity: "error" };

@@ -1,9 +1,9 @@
 // A run without an end: its clock, the reader's actions, and what is drawn at its position.
 // Moves are queued, so an action never meets a session that is still replaying.
 
-import type { Controls, JournalEntry, MarkView, Session, UserAction } from "../engine/index.js";
+import type { Controls, JournalEntry, MarkView, Message, Session, UserAction } from "../engine/index.js";
 import { freeAfterRender, nextTask } from "../engine/scheduler.js";
-import { messageOf } from "../error-message.js";
+import { textsOf } from "../error-message.js";
 import type { OpenRun, RunState } from "../lab/run-state.js";
 import { isNotable } from "./notable.js";
 
@@ -53,7 +53,7 @@ export class LiveRun implements OpenRun {
   /** While a long move is being computed: how far it is, from 0 to 1. The session cannot be read meanwhile. */
   progress: number | undefined;
   /** Why time has stopped, such as a limit that was reached. */
-  problem = "";
+  problem: Message | undefined;
   /** How many actions have been applied, including those undone since. */
   actionCount = 0;
   speed = 1;
@@ -99,7 +99,7 @@ export class LiveRun implements OpenRun {
 
   play(): void {
     if (this.playing || this.closed) return;
-    [this.playing, this.problem] = [true, ""];
+    [this.playing, this.problem] = [true, undefined];
     let last = performance.now();
     let refreshed = last;
     const frame = (now: number): void => {
@@ -159,7 +159,7 @@ export class LiveRun implements OpenRun {
       const us = this.us;
       this.session.apply(action);
       this.actionCount++;
-      this.problem = "";
+      this.problem = undefined;
       await this.#reach(us + SETTLE_US, true);
       if (!this.closed) this.#listener.acted?.();
     });
@@ -170,7 +170,7 @@ export class LiveRun implements OpenRun {
     return this.#enqueue(async () => {
       const last = this.journal.findLast(({ us }) => us <= this.us);
       if (!last || !this.session.undo()) return;
-      this.problem = "";
+      this.problem = undefined;
       await this.#reach(last.us, false);
       if (!this.closed) this.#listener.acted?.();
     });
@@ -253,7 +253,7 @@ export class LiveRun implements OpenRun {
 
   #stop(error: unknown): void {
     this.halt();
-    this.problem = messageOf(error);
+    this.problem = textsOf(error);
   }
 
   #refresh(continuous: boolean): void {

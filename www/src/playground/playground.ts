@@ -110,7 +110,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     const console = this.console;
     await console?.updateComplete;
     if (console) this.#blocks.update(console);
-    if (run.problem) this.#blocks.end(run.problem);
+    if (run.problem) this.#blocks.end(run.problem[this.language]);
     this.#suspendIfUnseen();
   }
 
@@ -178,8 +178,8 @@ export class StepPlayground extends Viewer<LiveRun> {
       !isNew && link?.truncated
         ? text.linkTruncated
         : skipped.length > 0
-          ? `${messageOf(run.session.linkError() ?? "", this.language)}\n${text.linkUnapplied(skipped.slice(0, SKIPPED_SHOWN))}`.trim()
-          : run.state.lesson.warnings.map((warning) => text.warning(messageOf(warning, this.language))).join("\n");
+          ? `${run.session.linkError()?.[this.language] ?? ""}\n${text.linkUnapplied(skipped.slice(0, SKIPPED_SHOWN))}`.trim()
+          : run.state.lesson.warnings.map((warning) => text.warning(warning[this.language])).join("\n");
     // A link or a lesson shows one instant, and a timed challenge would fail by itself, so time waits for the reader.
     const isInstant = !isNew && link !== undefined && saved.link?.text !== link.text;
     const waits = isInstant || run.session.challenge()?.timed;

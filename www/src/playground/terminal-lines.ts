@@ -3,8 +3,6 @@
 import { css, html, type TemplateResult } from "lit";
 
 import type { TerminalView } from "../engine/index.js";
-import { messageOf } from "../error-message.js";
-import { toolRemark } from "../messages/engine/tool-remarks.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { tableAt } from "./terminal-tables.js";
@@ -29,19 +27,19 @@ export function terminalLines(lines: Line[], language: Language, run: (command: 
   return drawn;
 }
 
-function terminalLine({ kind, text }: Line, language: Language, run: (command: string) => void): TemplateResult {
+function terminalLine(line: Line, language: Language, run: (command: string) => void): TemplateResult {
+  const [{ kind }, text] = [line, line.message?.[language] ?? line.text];
   if (kind === "offer")
     return html`<button class="offer" @click=${() => run(text)}>
       <b>${playgroundMessages[language].console.run}</b> <span>${text}</span>
     </button>`;
   if (kind === "hint") {
-    const parts = messageOf(text, language).split("`");
+    const parts = text.split("`");
     return html`<pre class="hint">${parts.map((part, index) => (index % 2 ? html`<code>${part}</code>` : part))}</pre>`;
   }
   if (kind === "stdout" && LABELLED.test(text))
     return html`<pre class="stdout labelled">${text.split(/(?<=\t)/).map((cell) => html`<span>${cell}</span>`)}</pre>`;
-  if (kind === "stderr")
-    return html`<pre class="stderr ${ROUTINE.test(text) ? "routine" : ""}">${toolRemark(text, language)}</pre>`;
+  if (kind === "stderr") return html`<pre class="stderr ${ROUTINE.test(text) ? "routine" : ""}">${text}</pre>`;
   return html`<pre class="${kind} ${COLUMNS.test(text) ? "columns" : ""}">${text}</pre>`;
 }
 

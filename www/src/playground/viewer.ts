@@ -5,7 +5,7 @@ import { LitElement, html, nothing, type CSSResultGroup, type PropertyValues, ty
 import { property, state } from "lit/decorators.js";
 
 import { clientLabels } from "../client-labels.js";
-import type { Scene, UserAction } from "../engine/index.js";
+import type { Message, Scene, UserAction } from "../engine/index.js";
 import { messageOf } from "../error-message.js";
 import { COMMAND, type Command, type Details } from "../lab/commands.js";
 import { counters } from "../lab/counters.js";
@@ -51,7 +51,7 @@ export interface Parts {
 
 export abstract class Viewer<Run extends LiveRun> extends LitElement {
   @property() language: Language = "en";
-  @state() protected notice = "";
+  @state() protected notice: Message | string = "";
   @state() protected panel: Panel = "console";
   @state() protected shownTopic = "";
   /** Whether the panel also takes the room of the picture. */
@@ -166,7 +166,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
         this.shownTopic = command.topic;
         return;
       case "dismiss":
-        [this.notice, run.problem] = ["", ""];
+        [this.notice, run.problem] = ["", undefined];
         return;
       case "toggle-full-screen":
         return this.#room.toggleFullScreen();
@@ -252,7 +252,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     else this.#rate.reset();
     const [{ panel, enlarged, fold }, isBusy] = [this, this.#rate.isHigh];
     const parts = this.parts(run, scene);
-    const notice = messageOf(run.problem || this.notice, language);
+    const notice = messageOf(run.problem ?? this.notice, language);
     const body = html`
       ${parts.bars}
       <div class="stage ${this.enlarged ? "enlarged" : ""}">

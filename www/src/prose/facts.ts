@@ -41,11 +41,11 @@ export class Facts {
   }
 }
 
-function figureText({ value, unit, isList }: Fact, language: Language): string {
+function figureText({ value, unit, items }: Fact, language: Language): string {
   const text = checksMessages[language];
   if (value === undefined) return "–";
   if (typeof value === "boolean") return value ? text.yes : text.no;
   if (typeof value === "number") return unit === "ms" ? grouped(value) : signed(value);
-  // A list comes in brackets. Kafka's tools print replicas without.
-  return isList ? value.slice(1, -1) || text.none : value;
+  // Without brackets, as Kafka's tools print replicas.
+  return items ? items.join(", ") || text.none : value;
 }

@@ -38,11 +38,11 @@ pub struct FactView {
     /// At the end of the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value: Option<FactValue>,
-    /// Whether the value is a list, which is written in brackets.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    /// If the value is a list.
+    #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
-    is_list: bool,
+    items: Option<Vec<String>>,
     pub unit: FactUnit,
     #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub expected: String,
@@ -159,7 +159,7 @@ fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
         name: judged.name,
         text: fact.text.clone(),
         kind: fact.kind.name(),
-        is_list: matches!(judged.value, Some(Value::List(_) | Value::Texts(_))),
+        items: judged.value.as_ref().filter(|_| has_ended).and_then(Value::items),
         value: judged.value.filter(|_| has_ended).map(FactValue::from),
         unit: match (&fact.expected, fact.kind) {
             (Expected::Value(value), _) if !matches!(value, Value::Int(_)) => FactUnit::Text,

@@ -11,6 +11,7 @@ use crate::node::{
     TopicPartition,
 };
 use crate::ordered::BTreeMap;
+use crate::sorting::SharedSort;
 
 #[derive(Serialize, Deserialize, Tsify)]
 pub struct RecordHeader {
@@ -232,7 +233,7 @@ impl From<Reply> for ClientReply {
                 ClientReply::Records { records: records.into_iter().map(FetchedRecord::from).collect() }
             }
             Reply::Offsets(mut offsets) => {
-                offsets.sort();
+                offsets.shared_sort();
                 let offsets = offsets.into_iter().map(|(TopicPartition { topic, partition }, offset)| {
                     PartitionOffset { topic, partition, offset: offset as f64 }
                 });
