@@ -44,6 +44,9 @@ pub mod client;
 #[cfg(not(target_arch = "wasm32"))]
 #[doc(hidden)]
 pub mod codecs;
+#[cfg(any(test, all(target_arch = "wasm32", feature = "compact-maps")))]
+#[doc(hidden)]
+pub mod compact;
 mod compat;
 pub mod config;
 mod console;
@@ -77,6 +80,7 @@ mod script;
 pub mod server;
 mod sh;
 pub mod sim;
+mod sorting;
 mod spelling;
 #[doc(hidden)]
 pub mod tools;
@@ -93,6 +97,10 @@ pub use crc32c as checksum;
 #[doc(inline)]
 pub use native::testing;
 // Maps and sets with a deterministic iteration order.
+#[cfg(all(target_arch = "wasm32", feature = "compact-maps"))]
+#[doc(hidden)]
+pub use compact as ordered;
+#[cfg(not(all(target_arch = "wasm32", feature = "compact-maps")))]
 #[doc(hidden)]
 pub use std::collections as ordered;
 #[cfg(target_arch = "wasm32")]

@@ -6,7 +6,7 @@ import { type Browser, type Page, chromium } from "@playwright/test";
 import { root } from "../../www/scripts/root.mjs";
 import { serveSite } from "../../www/scripts/static-server.js";
 import * as install from "../support/install.mjs";
-import { ENGINE_KB_GOAL, gzippedKb, wasmKb } from "../support/page-size.mjs";
+import { ENGINE_KB_MAX, gzippedKb, wasmKb } from "../support/page-size.mjs";
 import { createProbe } from "./page-probe.js";
 import type { Row } from "./table.js";
 
@@ -180,7 +180,7 @@ function sizeRows(site: string): Row[] {
       .filter((file) => files.test(file))
       .reduce((sum, file) => sum + gzippedKb(join(site, file)), 0);
   return [
-    { what: "engine wasm, gzipped", ours: wasmKb("steplog"), unit: "KB", most: ENGINE_KB_GOAL },
+    { what: "engine wasm, gzipped", ours: wasmKb("steplog"), unit: "KB", most: ENGINE_KB_MAX },
     { what: "codecs wasm, gzipped, on demand", ours: wasmKb("codecs"), unit: "KB" },
     { what: "script of the first load, gzipped", ours: kb(/^(step-lab|core-.*)\.js$/), unit: "KB", most: 60 },
     { what: "all scripts, gzipped", ours: kb(/(?<!^single-file)\.js$/), unit: "KB" },

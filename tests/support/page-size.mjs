@@ -4,9 +4,8 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { root } from "../../www/scripts/root.mjs";
 
-/** The budget for the gzipped engine, which the benchmark reports, and the size at which a test fails. */
-export const ENGINE_KB_GOAL = 2000;
-export const ENGINE_KB_MAX = 2345;
+/** The budget for the gzipped engine. The benchmark reports it, and a test fails above it. */
+export const ENGINE_KB_MAX = 2000;
 
 export const gzippedKb = (path) => gzipSync(readFileSync(path), { level: 9 }).length / 1024;
 

@@ -16,10 +16,13 @@ export type Profile = "web" | "web-dist";
 const TARGET = "wasm32-unknown-unknown";
 const BINDINGS = join(root, "www/pkg");
 
+/** LLVM inlines a function into its only caller. The resulting large stack frames have offsets that gzip badly. */
+const LIMITED_INLINING = "-Cllvm-args=-inline-max-stacksize=32";
+
 /** The codecs come first: they use one core, and at the start the build tools use the other. */
 const MODULES = [
-  { name: "codecs", crate: "steplog-codecs", features: "web" },
-  { name: "steplog", crate: "steplog", features: "" },
+  { name: "codecs", crate: "steplog-codecs", features: "web", publishedFlags: [] },
+  { name: "steplog", crate: "steplog", features: "compact-maps", publishedFlags: [LIMITED_INLINING] },
 ];
 
 /** What rustc emits by default. Browsers have supported all of it since 2022. */
@@ -36,10 +39,11 @@ export async function compileWasm(profile: Profile): Promise<void> {
   // Keeps the builder's home directory out of panic messages.
   const cargoHome = process.env["CARGO_HOME"] ?? join(homedir(), ".cargo");
   const rustflags = JSON.stringify([`--remap-path-prefix=${cargoHome}=cargo`]);
-  for (const { crate, features } of MODULES)
+  for (const { crate, features, publishedFlags } of MODULES)
     await run("cargo", [
       ...["rustc", "--package", crate, "--lib", "--crate-type=cdylib", "--features", features],
       ...["--profile", profile, "--target", TARGET, "--config", `target.${TARGET}.rustflags=${rustflags}`],
+      ...["--", ...(profile === "web-dist" ? publishedFlags : [])],
     ]);
 }
 

@@ -2,6 +2,7 @@
 
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
+use crate::sorting::SharedSort;
 
 /// Groups per-partition entries by topic name.
 pub(crate) fn by_topic<'a, P, T>(
@@ -29,7 +30,7 @@ pub(crate) fn flatten(topics: impl IntoIterator<Item = (String, Vec<i32>)>) -> V
     for (topic, indexes) in topics {
         partitions.extend(indexes.into_iter().map(|partition| TopicPartition { topic: topic.clone(), partition }));
     }
-    partitions.sort();
+    partitions.shared_sort();
     partitions.dedup();
     partitions
 }

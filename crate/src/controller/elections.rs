@@ -4,6 +4,7 @@
 use crate::metadata::{
     BrokerRegistration, LEADER_UNCHANGED, MetadataImage, NO_LEADER, PartitionRegistration, RecoveryState,
 };
+use crate::sorting::SharedSort;
 use crate::wire::Uuid;
 use crate::wire::messages::metadata_records::PartitionChangeRecord;
 
@@ -101,7 +102,7 @@ impl PartitionChange<'_> {
         let mut candidates: Vec<i32> = self.partition.elr.iter().chain(&self.partition.isr).copied().collect();
         let lost_data = |replica: i32| self.broker_event == Some(BrokerEvent::UncleanShutdown(replica));
         candidates.retain(|replica| !self.target_isr.contains(replica) && !lost_data(*replica));
-        candidates.sort_unstable();
+        candidates.shared_sort();
         candidates.dedup();
         candidates
     }

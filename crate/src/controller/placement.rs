@@ -3,6 +3,7 @@
 
 use crate::metadata::MetadataImage;
 use crate::ordered::BTreeMap;
+use crate::sorting::SharedSort;
 
 /// A random number below a bound.
 pub type Draw<'a> = &'a mut dyn FnMut(u64) -> u64;
@@ -33,7 +34,7 @@ struct BrokerList {
 
 impl BrokerList {
     fn initialize(&mut self, draw: Draw<'_>) {
-        self.brokers.sort_unstable();
+        self.brokers.shared_sort();
         if !self.brokers.is_empty() {
             self.offset = draw(self.brokers.len() as u64) as usize;
         }

@@ -2,6 +2,7 @@
 //! (`PartitionReassignmentReplicas`, `PartitionReassignmentRevert`, KIP-455).
 
 use crate::metadata::PartitionRegistration;
+use crate::sorting::SharedSort;
 
 /// An assignment during a reassignment. `replicas` lists the target replicas, then those being removed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -44,7 +45,7 @@ impl Reassignment {
     pub fn between(current: &[i32], target: &[i32]) -> Reassignment {
         let difference = |of: &[i32], without_those: &[i32]| {
             let mut left = without(of, without_those);
-            left.sort_unstable();
+            left.shared_sort();
             left
         };
         let (adding, removing) = (difference(target, current), difference(current, target));

@@ -6,6 +6,7 @@ use crate::metadata::{MetadataImage, MetadataRecord, NO_LEADER, TOPIC_RESOURCE};
 use crate::node::Rng;
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::raft::METADATA_TOPIC;
+use crate::sorting::SharedSort;
 use crate::wire::messages::create_topics::{
     CreatableTopic, CreatableTopicConfigs, CreatableTopicResult, CreateTopicsRequest, CreateTopicsResponse,
 };
@@ -302,7 +303,7 @@ pub(super) fn check_manual_replicas(
         return assignment("The manual partition assignment includes an empty replica list.".to_string());
     }
     let mut sorted = replicas.to_vec();
-    sorted.sort_unstable();
+    sorted.shared_sort();
     for (place, replica) in sorted.iter().enumerate() {
         if !image.brokers.contains_key(replica) {
             return assignment(format!(

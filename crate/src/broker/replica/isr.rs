@@ -5,6 +5,7 @@ use crate::metadata::{MetadataImage, RecoveryState};
 use crate::network::Context;
 use crate::node::{Duration, EventId, Instant, Note, Rule};
 use crate::ordered::BTreeMap;
+use crate::sorting::SharedSort;
 use crate::wire::ErrorCode;
 use crate::wire::messages::alter_partition::{
     AlterPartitionData, AlterPartitionRequest, AlterPartitionResponse, AlterPartitionTopic, AlteredPartition,
@@ -98,7 +99,7 @@ impl Partition {
 
 fn sorted(ids: impl Iterator<Item = i32>) -> Vec<i32> {
     let mut ids: Vec<i32> = ids.collect();
-    ids.sort_unstable();
+    ids.shared_sort();
     ids
 }
 

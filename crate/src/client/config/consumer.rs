@@ -5,6 +5,7 @@ use super::reader::Reader;
 use super::{CONNECTIONS_MAX_IDLE_MS, ConfigError, ConnectionConfig, KnownKey, no_effect};
 pub(crate) use crate::config::duration_ms;
 use crate::ordered::BTreeMap;
+use crate::sorting::SharedSort;
 
 /// auto.offset.reset.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -118,7 +119,7 @@ fn read(given: &BTreeMap<String, String>, use_group: bool) -> Result<(ConsumerSe
     let (no_effect, known) = keys.finish(&[no_effect::BOTH, no_effect::CONSUMER])?;
     config.no_effect = no_effect;
     config.no_effect.extend(GROUP_KEYS.iter().filter(|key| group.is_none() && given.contains_key(**key)));
-    config.no_effect.sort_unstable();
+    config.no_effect.shared_sort();
     Ok((ConsumerSettings { consumer: config, group, reset_by_duration_ms }, known))
 }
 

@@ -64,7 +64,9 @@ impl ShareShard {
     }
 
     pub(super) fn delete_state_of_deleted_topics(&mut self, cx: &mut Context<'_>) {
-        let deleted: Vec<Uuid> = self.watched_topics.extract_if(.., |id| cx.image.topic_by_id(*id).is_none()).collect();
+        let exists = |id: &Uuid| cx.image.topic_by_id(*id).is_some();
+        let deleted: Vec<Uuid> = self.watched_topics.iter().copied().filter(|id| !exists(id)).collect();
+        self.watched_topics.retain(exists);
         if !deleted.is_empty() {
             self.append_for_each(cx, &|key, _| {
                 deleted.binary_search(&key.topic_id).ok().map(|_| ShareValue::Tombstone)

@@ -5,6 +5,7 @@ use super::{GroupKind, MISSING, print_error};
 use crate::client::topics::indexes_by_topic;
 use crate::node::{Exception, TopicPartition};
 use crate::ordered::BTreeSet;
+use crate::sorting::SharedSort;
 use crate::tools::admin::{Admin, PartitionResults, check, result, retry_if_possible};
 use crate::tools::console::{Step, catch};
 use crate::tools::java::{self, hash_order};
@@ -84,7 +85,7 @@ pub fn delete_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
             .map_or_else(|exception| format!("Error: {}", java::to_string(&exception)), |()| "Successful".to_owned());
         rows.push(row![topic, if partition < 0 { MISSING.to_owned() } else { partition.to_string() }, status]);
     }
-    rows.sort_by_key(|row| row[..2].concat());
+    rows.shared_sort_by_key(|row| row[..2].concat());
     let columns = [("TOPIC", Width::AtLeast(15)), ("PARTITION", Width::Fixed(10)), ("STATUS", Width::Fixed(15))];
     admin.console.println(format!("\n{}", spaced(&columns, &rows)));
     Ok(())

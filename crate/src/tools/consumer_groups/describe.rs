@@ -5,6 +5,7 @@ use super::{GroupKind, MISSING, print_error, selected_groups, unchecked};
 use crate::client::topics::indexes_by_topic;
 use crate::node::{ClusterNode, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
+use crate::sorting::SharedSort;
 use crate::tools::admin::{Admin, LATEST, PartitionResults};
 use crate::tools::console::{Console, Step, rethrow};
 use crate::tools::java;
@@ -85,7 +86,7 @@ fn print_offsets(
         ]
     };
     let mut members: Vec<&Member> = group.members.iter().collect();
-    members.sort_by_key(|member| std::cmp::Reverse(member.assignment.len()));
+    members.shared_sort_by_key(|member| std::cmp::Reverse(member.assignment.len()));
     let assigned: BTreeSet<_> = members.iter().flat_map(|member| &member.assignment).collect();
     let mut rows = Vec::new();
     for member in &members {

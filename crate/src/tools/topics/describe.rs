@@ -3,6 +3,7 @@
 use crate::client::exceptions::illegal_argument;
 use crate::config::ConfigSource;
 use crate::ordered::BTreeMap;
+use crate::sorting::SharedSort;
 use crate::tools::admin::{Admin, Topic, check, requests};
 use crate::tools::configs::TOPIC;
 use crate::tools::console::Step;
@@ -44,7 +45,9 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         let name = &topic.name;
         let partitions = described.remove(name).unwrap_or_else(|| from_metadata(&topic));
         let mut config = configs.remove(name).unwrap_or_default();
-        config.sort_by_key(|entry| FIRST_IN_BUCKET.iter().position(|name| *name == entry.name).unwrap_or(usize::MAX));
+        config.shared_sort_by_key(|entry| {
+            FIRST_IN_BUCKET.iter().position(|name| *name == entry.name).unwrap_or(usize::MAX)
+        });
         let config = hash_order(config, |entry| &entry.name);
         let reassignment = |partition: &Partition| reassignments.get(&(name.clone(), partition.partition_index));
         let replication_factor = |partition: &Partition| {

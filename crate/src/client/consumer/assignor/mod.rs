@@ -12,6 +12,7 @@ mod tests;
 use crate::client::config::Assignor;
 use crate::node::TopicPartition;
 use crate::ordered::{BTreeMap, BTreeSet};
+use crate::sorting::SharedSort;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Member {
@@ -59,7 +60,7 @@ fn round_robin<'a>(members: &[Member], partitions: &'a Partitions) -> Owners<'a>
 /// Sorting by instance id keeps a static member's partitions when its member id changes (KIP-345).
 fn static_members_first(members: &[Member]) -> Vec<usize> {
     let mut order: Vec<usize> = (0..members.len()).collect();
-    order.sort_by_key(|index| {
+    order.shared_sort_by_key(|index| {
         let member = &members[*index];
         (member.instance_id.is_none(), &member.instance_id, &member.id)
     });

@@ -7,6 +7,7 @@ use super::{Member, Owners, Partitions, Racks, is_rack_aware, sticky_general};
 use crate::client::java_hash;
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
+use crate::sorting::SharedSort;
 
 /// The bucket mask of a new java.util.HashMap.
 const INITIAL_MASK: u32 = 15;
@@ -27,7 +28,7 @@ pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owne
     let mut unassigned: Vec<_> =
         partitions.iter().filter(|(partition, _)| !quotas.owners.contains_key(partition)).collect();
     // The partitions with the fewest local members choose first.
-    unassigned.sort_by_cached_key(|(_, racks)| members.iter().filter(|member| member.is_in(racks)).count());
+    unassigned.shared_sort_by_key(|(_, racks)| members.iter().filter(|member| member.is_in(racks)).count());
     if rack_aware {
         quotas.deal(&mut unassigned, |member, racks| members[member].is_in(racks));
     }
@@ -99,14 +100,14 @@ impl<'a> Quotas<'a> {
     fn keep(&mut self, members: &[Member], mut previous: Vec<(&'a TopicPartition, usize)>) {
         let mask = java_hash::mask(members.len()).max(INITIAL_MASK);
         let bucket = |member: usize| java_hash::bucket(java_hash::of_string(&members[member].id), mask);
-        previous.sort_by_cached_key(|(partition, owner)| (bucket(*owner), *owner, partition.partition));
+        previous.shared_sort_by_key(|(partition, owner)| (bucket(*owner), *owner, partition.partition));
         for (partition, owner) in previous {
             if self.counts[owner] < self.quota + usize::from(self.extras > 0) {
                 self.assign(partition, owner);
             }
         }
         let mut by_id: Vec<usize> = (0..members.len()).collect();
-        by_id.sort_by_key(|member| &members[*member].id);
+        by_id.shared_sort_by_key(|member| &members[*member].id);
         self.below_quota = by_id.iter().copied().filter(|member| self.counts[*member] < self.quota).collect();
         self.at_quota = by_id.into_iter().filter(|member| self.counts[*member] == self.quota).collect();
     }

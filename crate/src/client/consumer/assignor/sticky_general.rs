@@ -6,6 +6,7 @@ use std::cmp::Reverse;
 use super::{Member, Owners, Partitions};
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
+use crate::sorting::SharedSort;
 
 struct Balancer<'a, 'm> {
     members: &'m [Member],
@@ -34,7 +35,7 @@ pub(super) fn assign<'a>(
     let all_kept = balancer.owners.len() == previous.len();
     // The partitions with the fewest subscribers choose first.
     let mut all: Vec<&TopicPartition> = partitions.keys().collect();
-    all.sort_by_cached_key(|partition| balancer.subscribers(partition).count());
+    all.shared_sort_by_key(|partition| balancer.subscribers(partition).count());
     let unowned: Vec<_> = all.iter().copied().filter(|partition| !balancer.owners.contains_key(partition)).collect();
     balancer.place(&unowned, in_rack);
     balancer.place(&unowned, |_, _| true);

@@ -12,6 +12,7 @@ use crate::client::network::{Completion, Sent};
 use crate::client::topics;
 use crate::node::{Exception, GroupMetadata, RebalanceEvent, Rng, TopicPartition};
 use crate::ordered::BTreeMap;
+use crate::sorting::SharedSort;
 use crate::wire::messages::consumer_group_heartbeat::{
     ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, TopicPartitions,
 };
@@ -235,7 +236,7 @@ impl ConsumerMember {
         self.metadata.member_id.clone_from(&self.member_id);
         let Some(assignment) = response.assignment else { return };
         let topics = assignment.topic_partitions.into_iter().map(|mut topic| {
-            topic.partitions.sort_unstable();
+            topic.partitions.shared_sort();
             (topic.topic_id, topic.partitions)
         });
         let target = Some(topics.collect());

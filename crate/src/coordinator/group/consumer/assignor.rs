@@ -4,6 +4,7 @@
 //! Kafka breaks ties by the iteration order of its hash maps; here member ids and topic ids decide.
 
 use crate::ordered::{BTreeMap, BTreeSet};
+use crate::sorting::SharedSort;
 use crate::wire::Uuid;
 
 /// A topic id and a partition index.
@@ -98,7 +99,9 @@ impl Plan {
     /// Static members come first, so that their ranges survive a change of member id.
     fn assign_ranges(&mut self, members: &[MemberSpec<'_>]) {
         for topic in &mut self.topics {
-            topic.subscribers.sort_by_key(|&index| (members[index].instance_id.is_none(), members[index].instance_id));
+            topic
+                .subscribers
+                .shared_sort_by_key(|&index| (members[index].instance_id.is_none(), members[index].instance_id));
             let mut partitions = (0..topic.partition_count).map(|index| (topic.id, index));
             let (total, count) = (partitions.len(), topic.subscribers.len());
             for (rank, &member) in topic.subscribers.iter().enumerate() {
@@ -142,7 +145,8 @@ impl Plan {
     fn balance(&mut self) {
         let mut topics = std::mem::take(&mut self.topics);
         let weight = |a: &Topic, b: &Topic| i64::from(a.partition_count) * b.subscribers.len() as i64;
-        topics.sort_by(|a, b| weight(b, a).cmp(&weight(a, b)).then(a.subscribers.len().cmp(&b.subscribers.len())));
+        topics
+            .shared_sort_by(|a, b| weight(b, a).cmp(&weight(a, b)).then(a.subscribers.len().cmp(&b.subscribers.len())));
         for topic in &topics {
             let mut loads = self.loads(topic);
             for &partition in self.unassigned.range(all_of(topic.id)) {

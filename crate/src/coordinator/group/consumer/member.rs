@@ -6,6 +6,7 @@
 use super::{Assignment, JOIN_EPOCH, LEAVE_EPOCH, PartitionId, by_topic};
 use crate::coordinator::group::Client;
 use crate::ordered::BTreeMap;
+use crate::sorting::SharedSort;
 use crate::wire::messages::consumer_group_heartbeat as wire;
 use crate::wire::messages::group_records::{ClassicMemberMetadata, ConsumerGroupMemberMetadataValue};
 
@@ -76,7 +77,7 @@ impl Member {
     }
 
     pub fn subscribe(&mut self, mut topics: Vec<String>) {
-        topics.sort_unstable();
+        topics.shared_sort();
         topics.dedup();
         self.metadata.subscribed_topic_names = topics;
     }

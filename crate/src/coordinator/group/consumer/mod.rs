@@ -25,6 +25,7 @@ use crate::config::group_key;
 use crate::metadata::MetadataImage;
 use crate::node::{GroupState, Rng, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
+use crate::sorting::SharedSort;
 use crate::wire::messages::group_records::ConsumerGroupRegularExpressionValue;
 use crate::wire::{ErrorCode, Uuid};
 
@@ -233,6 +234,6 @@ pub fn with_names<'a>(image: &MetadataImage, partitions: impl Iterator<Item = &'
     let name =
         |&(id, partition): &PartitionId| Some(TopicPartition { topic: image.topic_by_id(id)?.name.clone(), partition });
     let mut named: Vec<TopicPartition> = partitions.filter_map(name).collect();
-    named.sort_unstable();
+    named.shared_sort();
     named
 }

@@ -9,6 +9,7 @@ use crate::coordinator::group::{ApiError, Context};
 use crate::metadata::{MetadataImage, TopicImage};
 use crate::node::pattern::whole_name_regex;
 use crate::ordered::{BTreeMap, BTreeSet};
+use crate::sorting::SharedSort;
 use crate::wire::{ErrorCode, Uuid};
 
 /// Kafka resolves a group's regular expressions at most this often.
@@ -141,7 +142,7 @@ fn hash_topic(topic: &TopicImage, image: &MetadataImage) -> u64 {
         bytes.extend(index.to_le_bytes());
         let mut racks: Vec<&str> =
             partition.replicas.iter().filter_map(|id| image.brokers.get(id)?.rack.as_deref()).collect();
-        racks.sort_unstable();
+        racks.shared_sort();
         for rack in racks {
             bytes.extend(length(rack));
             bytes.extend(string(rack));

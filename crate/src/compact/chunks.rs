@@ -1,0 +1,232 @@
+//! A sequence in short vectors, so that an insertion or a removal moves few items.
+//!
+//! Its methods are not inlined, so that types of one size share their code.
+
+use std::cmp::Ordering;
+use std::ops::Range;
+
+const CHUNK_ITEMS_MAX: usize = 64;
+/// More than any index in a chunk.
+const CHUNK_STRIDE: usize = 2 * CHUNK_ITEMS_MAX;
+
+/// A chunk's index and an index in it, as one ordered number. Only the last chunk's end is a position.
+#[derive(Clone, Copy, Default, PartialEq, PartialOrd)]
+pub struct Position(usize);
+
+impl Position {
+    fn new(chunk: usize, index: usize) -> Position {
+        Position(chunk * CHUNK_STRIDE + index)
+    }
+
+    fn parts(self) -> (usize, usize) {
+        (self.0 / CHUNK_STRIDE, self.0 % CHUNK_STRIDE)
+    }
+}
+
+pub struct Chunks<T> {
+    /// None is empty.
+    chunks: Vec<Vec<T>>,
+    len: usize,
+}
+
+impl<T> Chunks<T> {
+    pub const fn new() -> Self {
+        Chunks { chunks: Vec::new(), len: 0 }
+    }
+
+    pub fn len(&self) -> usize {
+        self.len
+    }
+
+    #[inline(never)]
+    pub fn end(&self) -> Position {
+        self.chunks.last().map_or(Position(0), |last| Position::new(self.chunks.len() - 1, last.len()))
+    }
+
+    #[inline(never)]
+    pub fn get(&self, at: Position) -> Option<&T> {
+        let (chunk, index) = at.parts();
+        self.chunks.get(chunk)?.get(index)
+    }
+
+    #[inline(never)]
+    pub fn get_mut(&mut self, at: Position) -> Option<&mut T> {
+        let (chunk, index) = at.parts();
+        self.chunks.get_mut(chunk)?.get_mut(index)
+    }
+
+    #[inline(never)]
+    pub fn before(&self, at: Position) -> Option<Position> {
+        match at.parts() {
+            (chunk, 0) => Some(Position::new(chunk.checked_sub(1)?, self.chunks.get(chunk - 1)?.len() - 1)),
+            _ => Some(Position(at.0 - 1)),
+        }
+    }
+
+    #[inline(never)]
+    pub fn after(&self, at: Position) -> Position {
+        let (chunk, index) = at.parts();
+        match self.chunks.get(chunk..) {
+            Some([items, _, ..]) if index + 1 == items.len() => Position::new(chunk + 1, 0),
+            _ => Position(at.0 + 1),
+        }
+    }
+
+    /// As [`slice::binary_search_by`].
+    #[inline(never)]
+    pub fn search<Q: ?Sized>(&self, key: &Q, compare: fn(&T, &Q) -> Ordering) -> Result<Position, Position> {
+        let Some((_, others)) = self.chunks.split_last() else { return Err(Position(0)) };
+        let chunk = others.partition_point(|items| items.last().is_some_and(|item| compare(item, key).is_lt()));
+        let position = |index| Position::new(chunk, index);
+        self.chunks[chunk].binary_search_by(|item| compare(item, key)).map(position).map_err(position)
+    }
+
+    #[inline(never)]
+    pub fn insert(&mut self, at: Position, item: T) -> &mut T {
+        let (items, index) = self.make_room(at);
+        items.insert(index, item);
+        &mut items[index]
+    }
+
+    #[inline(never)]
+    fn make_room(&mut self, at: Position) -> (&mut Vec<T>, usize) {
+        let (mut chunk, mut index) = at.parts();
+        match self.chunks.get_mut(chunk) {
+            None => self.chunks.insert(0, Vec::new()),
+            Some(full) if full.len() == CHUNK_ITEMS_MAX => {
+                // Ascending keys leave full chunks.
+                let kept = if index == CHUNK_ITEMS_MAX { index } else { CHUNK_ITEMS_MAX / 2 };
+                let rest = full.split_off(kept);
+                self.chunks.insert(chunk + 1, rest);
+                if index >= kept {
+                    (chunk, index) = (chunk + 1, index - kept);
+                }
+            }
+            Some(_) => {}
+        }
+        self.len += 1;
+        (&mut self.chunks[chunk], index)
+    }
+
+    /// `at` becomes the position of the next item.
+    #[inline(never)]
+    pub fn remove(&mut self, at: &mut Position) -> T {
+        let (chunk, index) = at.parts();
+        let items = &mut self.chunks[chunk];
+        let item = items.remove(index);
+        self.len -= 1;
+        if items.is_empty() {
+            self.chunks.remove(chunk);
+            return item;
+        }
+        if items.capacity() > 4 * items.len() {
+            items.shrink_to_fit();
+        }
+        if index == items.len() {
+            *at = Position::new(chunk + 1, 0);
+        }
+        item
+    }
+
+    #[inline(never)]
+    pub fn pop_first(&mut self) -> Option<T> {
+        (self.len > 0).then(|| self.remove(&mut Position(0)))
+    }
+
+    pub fn pop_last(&mut self) -> Option<T> {
+        self.before(self.end()).map(|mut at| self.remove(&mut at))
+    }
+
+    pub fn retain(&mut self, mut keeps: impl FnMut(&mut T) -> bool) {
+        let mut at = Position(0);
+        while let Some(item) = self.get_mut(at) {
+            if keeps(item) {
+                at = self.after(at);
+            } else {
+                self.remove(&mut at);
+            }
+        }
+    }
+
+    pub fn split_off(&mut self, at: Position) -> Self {
+        let (chunk, index) = at.parts();
+        let mut chunks = self.chunks.split_off(chunk);
+        if index > 0 {
+            self.chunks.push(chunks[0].drain(..index).collect());
+            chunks.retain(|items| !items.is_empty());
+        }
+        let len = chunks.iter().map(Vec::len).sum();
+        self.len -= len;
+        Chunks { chunks, len }
+    }
+
+    pub fn iter(&self) -> Iter<'_, T> {
+        self.range(Position(0)..self.end())
+    }
+
+    pub fn iter_mut(&mut self) -> IterMut<'_, T> {
+        self.chunks.iter_mut().flatten()
+    }
+
+    pub fn range(&self, range: Range<Position>) -> Iter<'_, T> {
+        Iter { chunks: self, range }
+    }
+
+    pub fn range_mut(&mut self, range: Range<Position>) -> impl DoubleEndedIterator<Item = &mut T> + use<'_, T> {
+        let ((first, start), (last, end)) = (range.start.parts(), range.end.parts());
+        self.chunks.get_mut(first..=last).unwrap_or_default().iter_mut().zip(first..last + 1).flat_map(
+            move |(items, chunk)| {
+                let (start, end) =
+                    (if chunk == first { start } else { 0 }, if chunk == last { end } else { items.len() });
+                items.get_mut(start..end).unwrap_or_default()
+            },
+        )
+    }
+}
+
+impl<T: Clone> Clone for Chunks<T> {
+    #[inline(never)]
+    fn clone(&self) -> Self {
+        Chunks { chunks: self.chunks.clone(), len: self.len }
+    }
+}
+
+pub type IterMut<'a, T> = std::iter::Flatten<std::slice::IterMut<'a, Vec<T>>>;
+
+pub struct Iter<'a, T> {
+    chunks: &'a Chunks<T>,
+    range: Range<Position>,
+}
+
+impl<T> Clone for Iter<'_, T> {
+    fn clone(&self) -> Self {
+        self.chunks.range(self.range.clone())
+    }
+}
+
+impl<'a, T> Iter<'a, T> {
+    #[inline(never)]
+    pub fn next(&mut self) -> Option<&'a T> {
+        let item = self.chunks.get(self.range.start).filter(|_| !self.range.is_empty())?;
+        self.range.start = self.chunks.after(self.range.start);
+        Some(item)
+    }
+
+    #[inline(never)]
+    pub fn next_back(&mut self) -> Option<&'a T> {
+        self.range.end = self.chunks.before(self.range.end).filter(|_| !self.range.is_empty())?;
+        self.chunks.get(self.range.end)
+    }
+}
+
+pub struct IntoIter<T>(pub Chunks<T>);
+
+impl<T> IntoIter<T> {
+    pub fn next(&mut self) -> Option<T> {
+        self.0.pop_first()
+    }
+
+    pub fn next_back(&mut self) -> Option<T> {
+        self.0.pop_last()
+    }
+}

@@ -1,0 +1,85 @@
+//! The page's maps and sets: the interface and the order of the standard B-trees, in much less code.
+//!
+//! The engine has over 200 types of map, and each type of B-tree is 5 KB of wasm. Native builds keep the B-trees, so every
+//! comparison of trace hashes also compares the two. Add a method of the standard types when the crate needs it.
+//!
+//! They differ in two ways: a reversed range is empty and does not panic, and only a map's `iter` knows its length.
+
+mod chunks;
+mod map;
+mod set;
+#[cfg(test)]
+mod tests;
+
+pub use self::map::BTreeMap;
+pub use self::set::BTreeSet;
+
+/// The traits that a map and a set derive from their entries. `$entry` is destructured into the arguments of `insert`.
+macro_rules! collection {
+    ($name:ident<$key:ident $(, $value:ident)?>, $item:ty, $entry:pat => ($($argument:ident),*)) => {
+        impl<$key $(, $value)?> Default for $name<$key $(, $value)?> {
+            fn default() -> Self {
+                Self::new()
+            }
+        }
+
+        impl<$key: Ord $(, $value)?> Extend<$item> for $name<$key $(, $value)?> {
+            fn extend<I: IntoIterator<Item = $item>>(&mut self, entries: I) {
+                for $entry in entries {
+                    self.insert($($argument),*);
+                }
+            }
+        }
+
+        impl<$key: Ord $(, $value)?> FromIterator<$item> for $name<$key $(, $value)?> {
+            fn from_iter<I: IntoIterator<Item = $item>>(entries: I) -> Self {
+                let mut collection = Self::new();
+                collection.extend(entries);
+                collection
+            }
+        }
+
+        impl<$key: Ord $(, $value)?, const N: usize> From<[$item; N]> for $name<$key $(, $value)?> {
+            fn from(entries: [$item; N]) -> Self {
+                entries.into_iter().collect()
+            }
+        }
+    };
+}
+use collection;
+
+/// An iterator that maps each item of another. Unlike `impl Iterator`, its borrow ends with its last use.
+macro_rules! iterator {
+    ($name:ident<$($parameter:tt),*>($inner:ty) -> $item:ty, $entry:pat => $mapped:expr $(, $clone:ident)?) => {
+        pub struct $name<$($parameter),*>($inner);
+
+        impl<$($parameter),*> Iterator for $name<$($parameter),*> {
+            type Item = $item;
+
+            fn next(&mut self) -> Option<$item> {
+                self.0.next().map(|$entry| $mapped)
+            }
+
+            fn last(mut self) -> Option<$item> {
+                self.next_back()
+            }
+        }
+
+        impl<$($parameter),*> DoubleEndedIterator for $name<$($parameter),*> {
+            fn next_back(&mut self) -> Option<$item> {
+                self.0.next_back().map(|$entry| $mapped)
+            }
+        }
+
+        iterator!(@$($clone)? $name<$($parameter),*>);
+    };
+    (@Clone $name:ident<$($parameter:tt),*>) => {
+        impl<$($parameter),*> Clone for $name<$($parameter),*> {
+            fn clone(&self) -> Self {
+                $name(self.0.clone())
+            }
+        }
+    };
+    (@$name:ident<$($parameter:tt),*>) => {};
+}
+use iterator;
