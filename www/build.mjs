@@ -1,17 +1,17 @@
-// `npm run build -- [--quick] [experiment.toml…]`: builds the site into www/dist, and the npm package into dist.
+// `npm run build -- [--quick | --draft] [experiment.toml…]`: builds the site into www/dist, and the npm package into dist.
 // `--no-cargo` and `--package-only` reuse the wasm of an earlier build.
 import { parseArgs } from "node:util";
 import * as toolchain from "./scripts/toolchain.mjs";
 import "./scripts/typescript.mjs";
 
 try {
-  const flags = ["quick", "no-cargo", "package-only"];
+  const flags = ["quick", "draft", "no-cargo", "package-only"];
   const { values, positionals: files } = parseArgs({
     options: Object.fromEntries(flags.map((flag) => [flag, { type: "boolean" }])),
     allowPositionals: true,
   });
   const { assembleSite, buildSite, rebuildPackage } = await import("./scripts/site.ts");
-  const options = { quick: values.quick ?? false, files };
+  const options = { kind: ["draft", "quick"].find((kind) => values[kind]) ?? "published", files };
   if (values["package-only"]) await rebuildPackage();
   else if (values["no-cargo"]) await assembleSite(options);
   else {

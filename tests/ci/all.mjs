@@ -1,4 +1,6 @@
-// `npm test`: everything that CI checks. `npm test -- PART…` runs only the named parts.
+// `npm test`: everything that CI checks. `npm test -- PART…` runs only the named parts, and `--resume` only the
+// checks that have not passed on these sources.
+import { root } from "../../www/scripts/root.mjs";
 import * as toolchain from "../../www/scripts/toolchain.mjs";
 import { built, steplog } from "../support/binary.mjs";
 import * as install from "../support/install.mjs";
@@ -38,10 +40,23 @@ const quick = binaryChecks(steplog, native);
 
 // The unit tests compile the crate again. They simulate little, so optimizing it would cost more than it saves.
 const unoptimized = "--config profile.quick.package.steplog.opt-level=0";
-const wasmPackages = "-p steplog -p steplog-codecs -p wasm-tests -F steplog-codecs/web";
+const wasmPackages = "-p steplog -p steplog-codecs -p wasm-tests -F steplog-codecs/web,steplog/compact-maps";
 
-/** The checks start in this order, so the long ones come first. */
+/** A suite with timeouts or CPU limits of its own, beside which nothing else runs. */
+const suite = (name, script, ...needs) => ({ ...tests(name, `npm run ${script}`, ...needs), isExclusive: true });
+
+/** The checks start in this order: lint, whose failures are quickest to fix, and then the long ones. */
 const parts = {
+  lint: () => [
+    check("clippy", "cargo clippy --workspace --all-targets -- -D warnings"),
+    check("tsc", "npm run typecheck", page),
+    check("prettier", "npx prettier --check ."),
+    check("eslint", "npx eslint ."),
+    check("rustfmt", "cargo fmt --all --check"),
+    // Not next to the first clippy: it would wait for Cargo's lock, and keep a core idle.
+    check("clippy for the page", `cargo clippy ${wasmPackages} --lib --target wasm32-unknown-unknown -- -D warnings`),
+    nodeTests("documented API", "tests/ci/documented-api.test.ts"),
+  ],
   build: () => [page, native],
   browser: () => {
     install.chromium();
@@ -57,16 +72,6 @@ const parts = {
     install.chromium();
     return [tests("npm package", `${typescript} tests/package/run.ts`, page, native)];
   },
-  lint: () => [
-    check("clippy", "cargo clippy --workspace --all-targets -- -D warnings"),
-    check("tsc", "npm run typecheck", page),
-    check("prettier", "npx prettier --check ."),
-    check("eslint", "npx eslint ."),
-    check("rustfmt", "cargo fmt --all --check"),
-    nodeTests("documented API", "tests/ci/documented-api.test.ts"),
-    // Not next to the first clippy: it would wait for Cargo's lock, and keep a core idle.
-    check("clippy for the page", `cargo clippy ${wasmPackages} --lib --target wasm32-unknown-unknown -- -D warnings`),
-  ],
   java: () => {
     install.java();
     // One file at a time: the first run fetches the jars.
@@ -97,7 +102,10 @@ const parts = {
     nodeTests("the book's build", "tests/book/experiments.test.ts tests/book/generated-pages.test.ts", page),
     nodeTests("the Chinese terms", "tests/book/terms.test.ts", page),
   ],
-  scripts: () => [nodeTests("portability of the scripts", "tests/platforms/scripts.test.mjs")],
+  scripts: () => [
+    nodeTests("portability of the scripts", "tests/platforms/scripts.test.mjs"),
+    nodeTests("resuming", "tests/ci/passed-checks.test.ts"),
+  ],
 
   installed: () => {
     const installed = check("cargo install", "cargo install --locked --path . --root target/installed");
@@ -119,8 +127,13 @@ const parts = {
       // Clippy is `cargo check` with lints. No other check sees the code for Windows.
       check("Windows", "cargo clippy --lib --bins --target x86_64-pc-windows-gnu -- -D warnings"),
       check("macOS", "cargo check --lib --bins --target aarch64-apple-darwin"),
+      check("wasm with the standard maps", "cargo check --lib --target wasm32-unknown-unknown"),
     ];
   },
+  examples: () => [suite("examples", "test:examples", native)],
+  limits: () => [suite("limits", "test:limits", page)],
+  clients: () => [suite("real clients", "test:clients", page, native)],
+  oracle: () => [suite("experiments on Apache Kafka", "test:oracle", native)],
   browsers: () => {
     install.otherBrowsers();
     return [tests("Firefox and WebKitGTK", "npx playwright test -c tests/browser/smoke", page)];
@@ -129,7 +142,7 @@ const parts = {
 
 /** Names for several parts. `places` is from release 0.1.0. */
 const GROUPS = {
-  release: ["installed", "sweep", "tarball", "platforms"],
+  release: ["installed", "sweep", "tarball", "platforms", "examples", "limits", "clients", "oracle"],
   places: ["rust", "simulation", "wasm", "real"],
 };
 const usual = Object.keys(parts).filter((name) => ![...GROUPS.release, "browsers"].includes(name));
@@ -139,12 +152,18 @@ const UNSUPPORTED = {
   ...(!isLinux && {
     codecs: "needs Linux for the reference codecs",
     java: "needs Linux for tests/oracle/kafka, the shell script that fetches Kafka's jars",
+    limits: "needs Linux for /proc and resource limits",
+    clients: "needs Linux for tests/oracle/kafka",
+    oracle: "needs Linux for tests/oracle/kafka",
     browsers: "needs Linux for WebKitGTK and Xvfb",
   }),
   ...(isWindows && { real: "needs Unix signals", installed: "needs Unix signals", scripts: "needs Unix" }),
 };
 
-const wanted = process.argv.slice(2).flatMap((name) => (Object.hasOwn(GROUPS, name) ? GROUPS[name] : name));
+const args = process.argv.slice(2);
+const wanted = args
+  .filter((arg) => arg !== "--resume")
+  .flatMap((name) => (Object.hasOwn(GROUPS, name) ? GROUPS[name] : name));
 const unknown = wanted.filter((name) => !Object.hasOwn(parts, name));
 if (unknown.length > 0) {
   console.error(`no part called ${unknown.join(", ")}; there are ${Object.keys(parts).join(", ")}`);
@@ -156,7 +175,9 @@ for (const name of selected.filter((name) => UNSUPPORTED[name])) {
   console.log(`Skipping the part ${name}: it ${UNSUPPORTED[name]}.`);
 }
 toolchain.rust();
-toolchain.packages();
 // On Windows the tests that use kcat are not compiled.
 if (!isWindows) install.kcat();
-await runAll(selected.filter((name) => !UNSUPPORTED[name]).flatMap((name) => parts[name]()));
+const checks = selected.filter((name) => !UNSUPPORTED[name]).flatMap((name) => parts[name]());
+await import("../../www/scripts/typescript.mjs");
+const { PassedChecks } = await import("./passed-checks.ts");
+await runAll(checks, new PassedChecks(root), args.includes("--resume"));

@@ -58,16 +58,18 @@ async function runCheck({ name, command, env, counts }) {
 }
 
 /** Starts each check, in order, as soon as it can run. Returns a map from check to result. */
-async function schedule(checks) {
+async function schedule(checks, passedChecks) {
   const withNeeds = (check) => [...check.needs.flatMap(withNeeds), check];
   const waiting = new Set(checks.flatMap(withNeeds));
   const running = new Map();
   const results = new Map();
-  const canStart = (check) => running.size < CONCURRENT_CHECKS && check.needs.every((need) => results.has(need));
+  const slots = (check) => ([check, ...running.keys()].some(({ isExclusive }) => isExclusive) ? 1 : CONCURRENT_CHECKS);
+  const canStart = (check) => running.size < slots(check) && check.needs.every((need) => results.has(need));
   const start = async (check) => {
     const broken = check.needs.find((need) => results.get(need).failed > 0);
     if (broken) console.log(`── ${check.name}: not run, because ${broken.name} failed`);
     results.set(check, broken ? { passed: 0, failed: 1 } : await runCheck(check));
+    passedChecks.record(check.name, results.get(check).failed === 0);
     return check;
   };
   while (waiting.size + running.size > 0) {
@@ -81,16 +83,19 @@ async function schedule(checks) {
 }
 
 /**
- * A check is `{ name, command: [program, ...args], needs: [check…], env?, counts? }`. With `counts`, its output must
- * contain a runner's summary line, whose tests are counted. Otherwise the check counts as one test.
+ * A check is `{ name, command: [program, ...args], needs: [check…], env?, counts?, isExclusive? }`. With `counts`, its
+ * output must contain a runner's summary line, whose tests are counted. Otherwise the check counts as one test.
  */
-export async function runAll(checks) {
-  const results = [...(await schedule(checks))];
+export async function runAll(checks, passedChecks, resumes) {
+  const skipped = checks.filter(({ name }) => resumes && passedChecks.has(name));
+  for (const { name } of skipped) console.log(`── ${name}: passed earlier on these sources`);
+  const due = checks.filter((check) => !skipped.includes(check));
+  const results = [...(await schedule(due, passedChecks))];
   const [passed, failed] = ["passed", "failed"].map((key) => results.reduce((sum, [, result]) => sum + result[key], 0));
   const failures = results.filter(([, result]) => result.failed > 0);
   for (const [{ name }, { output }] of failures)
     if (output) console.log(`\n── the end of ${name}\n${output.split("\n").slice(-REPEATED_LINES).join("\n")}`);
   if (failures.length > 0) console.log(`\nfailed: ${failures.map(([{ name }]) => name).join("; ")}`);
   console.log(`${passed} passed, ${failed} failed`);
-  process.exitCode = failed > 0 || passed === 0 ? 1 : 0;
+  process.exitCode = failed > 0 || passed + skipped.length === 0 ? 1 : 0;
 }

@@ -57,5 +57,5 @@ for (const each of chosen) {
   console.log(`${verdict} ${peak.toFixed(0).padStart(5)} MiB ${cpu.toFixed(1).padStart(6)} s  ${each.name}: ${text}`);
   if (verdict === "FAIL") failed += 1;
 }
-console.log(`${chosen.length - failed} of ${chosen.length} passed`);
+console.log(`${chosen.length - failed} passed, ${failed} failed`);
 process.exit(failed === 0 ? 0 : 1);

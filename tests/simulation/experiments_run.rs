@@ -1,4 +1,4 @@
-//! Details of single experiments on the virtual clock. `matrix.rs` checks the facts of all of them.
+//! Details of single experiments on the virtual clock. `tests/experiments` checks the facts of all of them.
 
 use std::sync::Arc;
 

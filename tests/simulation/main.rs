@@ -14,7 +14,6 @@ mod frame_faults;
 mod java;
 mod late_requests;
 mod lesson_files;
-mod matrix;
 mod partition_errors;
 mod playground;
 mod recording;

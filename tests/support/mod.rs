@@ -2,16 +2,11 @@
 
 #![allow(dead_code)] // Each binary uses a subset.
 
+mod binary;
 pub mod kafka_directories;
 pub mod scenario;
 pub mod shell;
 pub mod thirty_records;
 
-/// The binary under test. `npm run test:release` sets `STEPLOG_BINARY` to the installed one.
-#[allow(clippy::disallowed_methods)]
-pub fn binary() -> &'static str {
-    static PATH: std::sync::LazyLock<String> = std::sync::LazyLock::new(|| {
-        std::env::var("STEPLOG_BINARY").unwrap_or_else(|_| env!("CARGO_BIN_EXE_steplog").to_owned())
-    });
-    &PATH
-}
+#[allow(unused_imports)]
+pub use binary::binary;

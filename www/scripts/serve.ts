@@ -15,7 +15,7 @@ import { serveSite } from "./static-server.js";
 
 const BROKER_PORT_ADVICE = "BROKER_PORT=… npm start picks other ports, and BROKER_PORT=0 free ones.";
 
-function portFrom(variable: string, fallback: number, count = 1): number {
+export function portFrom(variable: string, fallback: number, count = 1): number {
   const text = process.env[variable] ?? String(fallback);
   if (!/^\d+$/.test(text) || Number(text) > 65535) throw new Error(`${variable}=${text}: expected a port, 0 to 65535`);
   return firstPort(variable, Number(text), count);
@@ -63,7 +63,7 @@ export async function start(files: string[]): Promise<void> {
   const url = await serve(port, state);
   if (brokerPort !== 0) await checkBrokerPorts(brokerPort);
   console.log(`Building, which first takes a few minutes. ${url} shows the progress, and then the page.`);
-  await buildSite({ quick: true, files });
+  await buildSite({ kind: "quick", files });
   state.live = await startBrokers(brokerPort);
   console.log(`page    ${url} (lessons, playground and book)`);
   for (const file of files) console.log(`${file}  ${url}?experiment=${encodeURIComponent(experimentName(file))}`);

@@ -6,7 +6,6 @@ import { join, resolve } from "node:path";
 import { build } from "vite";
 
 import { omggifLicense, rustLicenses } from "./licenses.js";
-import { buildPackage } from "./package.js";
 import { prerenderBook } from "./prerender.js";
 import { step } from "./progress.js";
 import { root } from "./root.mjs";
@@ -18,9 +17,9 @@ import { compileXtask } from "./xtask.js";
 
 export const siteDirectory = join(root, "www/dist");
 
-/** Everything that the site and the package are made from, once the wasm is built. */
-const SOURCES = [
-  ...["pkg", "src", "scripts", "public/favicon.svg", "public/links-v1"].map((path) => `www/${path}`),
+/** Everything that the site and the package are made from, apart from the wasm. */
+export const SITE_SOURCES = [
+  ...["src", "scripts", "public/favicon.svg", "public/links-v1"].map((path) => `www/${path}`),
   ...["index.html", "embed.html", "export.html", "vite.config.ts", "tsconfig.json"].map((path) => `www/${path}`),
   ...["en", "zh", "theme", "lessons.toml", "listings.toml", "misconceptions.toml"].map((path) => `book/${path}`),
   "book/search.toml",
@@ -30,49 +29,63 @@ const SOURCES = [
   ...["junit/src", "node/failover.test.mjs", "node/report.test.mjs", "pytest/test_failover.py", "rust/tests"].map(
     (path) => `tests/examples/${path}`,
   ),
-  ...["crate/xtask", "crate/src/native/cli/new", "package.json", "package-lock.json"],
+  ...[
+    "crate/xtask",
+    "crate/src/native/cli/new",
+    "crate/src/native/cli/commands.json",
+    "package.json",
+    "package-lock.json",
+  ],
 ];
 
 interface SiteOptions {
-  /** Compiles the wasm with light optimization, and leaves out the package. */
-  quick: boolean;
+  /**
+   * `quick` compiles the wasm with light optimization, and leaves out the package. `draft` also leaves the storyboards
+   * and the book's pictures and facts to the engine in the page.
+   */
+  kind: "published" | "quick" | "draft";
   /** Experiment files to include beside the built-in ones. */
   files: string[];
 }
 
 export async function buildSite(options: SiteOptions): Promise<void> {
-  const profile = options.quick ? "web" : "web-dist";
+  const profile = options.kind === "published" ? "web-dist" : "web";
   await Promise.all([
     step("Compile the engine to wasm", () => compileWasm(profile)),
     // The engine takes longest, and for a third of that time it uses one core. The tools then get the other.
-    step("Compile the build tools", () => compileXtask(options.quick)),
+    step("Compile the build tools", () => compileXtask(profile === "web")),
   ]);
   await step("Write the wasm's bindings", () => bindWasm(profile));
   await assembleSite(options);
 }
 
 /** Builds the site and the package from the wasm of an earlier build. */
-export function assembleSite({ quick, files }: SiteOptions): Promise<void> {
-  const inputs = [...SOURCES, ...files.map((file) => resolve(file))];
-  const outputs = [siteDirectory, "www/public/experiments", "www/public/storyboards", ...(quick ? [] : ["dist"])];
-  return unlessUpToDate("site", { inputs, outputs }, async () => {
-    await step("Render the experiments and the book", () => renderContent(files));
+export function assembleSite({ kind, files }: SiteOptions): Promise<void> {
+  const inputs = ["www/pkg", ...SITE_SOURCES, ...files.map((file) => resolve(file))];
+  const outputs = [
+    siteDirectory,
+    "www/public/experiments",
+    "www/public/storyboards",
+    ...(kind === "published" ? ["dist"] : []),
+  ];
+  return unlessUpToDate("site", { inputs, outputs, variant: kind }, async () => {
+    await step("Render the experiments and the book", () => renderContent({ kind, files }));
     await step("Bundle the page", () => bundlePage(siteDirectory));
     cpSync(join(root, "book/out"), join(siteDirectory, "book"), { recursive: true });
-    await step("Render the book's pictures", () => prerenderBook(siteDirectory));
+    if (kind !== "draft") await step("Render the book's pictures", () => prerenderBook(siteDirectory));
     await step("Index the book", () => indexBook(siteDirectory));
-    if (!quick) await step("Build the npm package", () => buildPackage(siteDirectory));
+    if (kind === "published") await step("Build the npm package", () => buildPackage(siteDirectory));
   });
 }
 
-async function renderContent(files: string[]): Promise<void> {
+async function renderContent({ kind, files }: SiteOptions): Promise<void> {
   // These import the wasm's bindings, which do not exist when this module is loaded.
   const { compileExperiments, writeExperiments } = await import("./experiments.js");
   const { renderBook } = await import("./book/index.js");
   const { writeStoryboards } = await import("./storyboards.js");
   const experiments = compileExperiments(files);
   writeExperiments(experiments);
-  writeStoryboards([...experiments.compiled.values()]);
+  writeStoryboards(kind === "draft" ? [] : [...experiments.compiled.values()]);
   await renderBook(experiments);
 }
 
@@ -81,6 +94,9 @@ async function bundlePage(outDir: string): Promise<void> {
   appendFileSync(join(outDir, "third-party-licenses.txt"), omggifLicense() + readFileSync(rustLicenses, "utf8"));
   await bundleSingleFileScript(outDir);
 }
+
+/** It loads the TypeScript compiler, which takes seconds. */
+const buildPackage = async (site: string): Promise<void> => (await import("./package.js")).buildPackage(site);
 
 /** Builds only the package, from the wasm and experiments of an earlier build. */
 export async function rebuildPackage(): Promise<void> {

@@ -10,10 +10,12 @@ interface Dependencies {
   /** Files and directories, relative to the repository. */
   inputs: string[];
   outputs: string[];
+  /** What else decides the outputs. */
+  variant?: string;
 }
 
 /** A hash of the names, sizes and modification times of these files, and of all files in these directories. */
-function fingerprint(paths: string[]): string {
+export function fingerprint(paths: string[]): string {
   const hash = createHash("sha256");
   const add = (path: string): void => {
     const stats = statSync(path, { throwIfNoEntry: false });
@@ -26,12 +28,12 @@ function fingerprint(paths: string[]): string {
 
 export async function unlessUpToDate(
   name: string,
-  { inputs, outputs }: Dependencies,
+  { inputs, outputs, variant = "" }: Dependencies,
   work: () => Promise<void>,
 ): Promise<void> {
   const stamp = join(targetDirectory, "stamps", name);
   // Taken first, so that an edit during the work is noticed next time.
-  const before = fingerprint(inputs);
+  const before = variant + fingerprint(inputs);
   if (existsSync(stamp) && readFileSync(stamp, "utf8") === before + fingerprint(outputs)) return;
   rmSync(stamp, { force: true });
   await work();

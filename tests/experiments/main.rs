@@ -1,15 +1,18 @@
-//! Every experiment with three seeds, or with one if it has no facts, and its other combinations of knob values with
+//! One test for each experiment: three seeds, or one if it has no facts, and its other combinations of knob values with
 //! one. These runs are the most expensive of all tests, so each serves several checks: add a check here instead of running
 //! all experiments again elsewhere.
 //!
 //! Hashes are compared with `steplog run`, which keeps no trace. With the installed binary, the same comparison shows
 //! that the profiles agree.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::process::Command;
-use std::sync::{Arc, Mutex};
-use std::{panic, thread};
+#[path = "../support/binary.rs"]
+mod binary;
 
+use std::collections::{BTreeMap, BTreeSet};
+use std::process::{Command, ExitCode};
+use std::sync::Arc;
+
+use libtest_mimic::{Arguments, Trial};
 use steplog::experiment::{Experiment, FactKind, Lab, Lesson, RunMode, Variant};
 use steplog::native::experiment;
 use steplog::node::Input;
@@ -25,10 +28,8 @@ fn warmed_up(experiment: &Arc<Experiment>, seed: u64, trace: &mut dyn Trace) -> 
 }
 
 fn command_line_hash(name: &str, seed: u64) -> u64 {
-    let output = Command::new(crate::support::binary())
-        .args(["run", name, "--json", "--seed", &seed.to_string()])
-        .output()
-        .unwrap();
+    let output =
+        Command::new(binary::binary()).args(["run", name, "--json", "--seed", &seed.to_string()]).output().unwrap();
     assert!(output.status.success(), "{name}, seed {seed}: {}", String::from_utf8_lossy(&output.stderr));
     let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
     u64::from_str_radix(report["trace_hash"].as_str().unwrap(), 16).unwrap()
@@ -112,24 +113,14 @@ fn check(lesson: &Lesson) {
     }
 }
 
-#[test]
-fn every_experiment_has_its_facts_and_one_trace_per_seed() {
-    let lessons = experiment::all_lessons().unwrap_or_else(|error| panic!("{error}"));
-    assert!(lessons.iter().any(|lesson| lesson.name == "acks-0"));
-    let queue = Mutex::new(lessons.iter());
-    let next = || queue.lock().unwrap().next();
-    let failed = Mutex::new(Vec::new());
-    thread::scope(|scope| {
-        for _ in 0..thread::available_parallelism().map_or(1, usize::from) {
-            scope.spawn(|| {
-                while let Some(lesson) = next() {
-                    if panic::catch_unwind(panic::AssertUnwindSafe(|| check(lesson))).is_err() {
-                        failed.lock().unwrap().push(&lesson.name);
-                    }
-                }
-            });
-        }
-    });
-    let failed = failed.into_inner().unwrap();
-    assert!(failed.is_empty(), "failed: {failed:?}");
+/// The tests are listed at run time, so a new or edited experiment needs no build.
+fn main() -> ExitCode {
+    assert!(experiment::names().any(|name| name == "acks-0"));
+    let test = |name: &'static str| {
+        Trial::test(name, move || {
+            check(&experiment::find_lesson(name)?);
+            Ok(())
+        })
+    };
+    libtest_mimic::run(&Arguments::from_args(), experiment::names().map(test).collect()).exit_code()
 }
