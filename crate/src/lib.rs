@@ -44,8 +44,12 @@ pub mod client;
 #[cfg(not(target_arch = "wasm32"))]
 #[doc(hidden)]
 pub mod codecs;
+#[cfg(any(test, all(target_arch = "wasm32", feature = "compact-maps")))]
+#[doc(hidden)]
+pub mod compact;
 mod compat;
 pub mod config;
+mod console;
 #[doc(hidden)]
 pub mod controller;
 mod coordinator;
@@ -55,9 +59,12 @@ pub mod embedded;
 pub mod experiment;
 #[doc(hidden)]
 pub mod findings;
+mod gateway;
 mod intercept;
+mod lab;
 #[doc(hidden)]
 pub mod log;
+mod message;
 #[doc(hidden)]
 pub mod metadata;
 #[cfg(not(target_arch = "wasm32"))]
@@ -68,9 +75,12 @@ mod pasted;
 #[doc(hidden)]
 pub mod raft;
 pub mod record;
+mod runner;
+mod script;
 pub mod server;
 mod sh;
 pub mod sim;
+mod sorting;
 mod spelling;
 #[doc(hidden)]
 pub mod tools;
@@ -87,6 +97,10 @@ pub use crc32c as checksum;
 #[doc(inline)]
 pub use native::testing;
 // Maps and sets with a deterministic iteration order.
+#[cfg(all(target_arch = "wasm32", feature = "compact-maps"))]
+#[doc(hidden)]
+pub use compact as ordered;
+#[cfg(not(all(target_arch = "wasm32", feature = "compact-maps")))]
 #[doc(hidden)]
 pub use std::collections as ordered;
 #[cfg(target_arch = "wasm32")]

@@ -3,6 +3,9 @@
 use std::path::{Path, PathBuf};
 
 const LAYERS: &[&str] = &[
+    "compact",
+    "sorting",
+    "message",
     "pasted",
     "spelling",
     "sh",
@@ -24,7 +27,12 @@ const LAYERS: &[&str] = &[
     "tools",
     "sim",
     "intercept",
+    "script",
     "experiment",
+    "runner",
+    "console",
+    "gateway",
+    "lab",
     "findings",
     "embedded",
     "view",
@@ -37,20 +45,23 @@ fn layer(module: &str) -> Option<usize> {
     LAYERS.iter().position(|name| *name == module)
 }
 
-fn rust_files(path: PathBuf) -> Vec<PathBuf> {
+pub fn files(path: PathBuf, extension: &str) -> Vec<PathBuf> {
     match path.read_dir() {
-        Ok(entries) => entries.flat_map(|entry| rust_files(entry.unwrap().path())).collect(),
-        Err(_) if path.extension().is_some_and(|extension| extension == "rs") => vec![path],
+        Ok(entries) => entries.flat_map(|entry| files(entry.unwrap().path(), extension)).collect(),
+        Err(_) if path.extension().is_some_and(|own| own == extension) => vec![path],
         Err(_) => Vec::new(),
     }
 }
 
 /// The top-level modules that a file `depth` modules below the crate root refers to. Comments are exempt, and so are the
-/// hidden re-exports that keep released paths.
+/// re-exports that keep released paths.
 fn references(source: &str, depth: usize) -> Vec<&'static str> {
     let code: Vec<&str> = source.lines().map(str::trim).filter(|line| !line.starts_with("//")).collect();
-    let code =
-        code.join(" ").replace("#[doc(hidden)] pub use crate::", "").replace(&"super::".repeat(depth), "crate::");
+    let code = code
+        .join(" ")
+        .replace("#[doc(hidden)] pub use crate::", "")
+        .replace("#[doc(inline)] pub use crate::", "")
+        .replace(&"super::".repeat(depth), "crate::");
     let paths = code.split("crate::").skip(1).flat_map(|path| match path.strip_prefix('{') {
         Some(group) => group.split(';').next().unwrap().split(',').collect(),
         None => vec![path],
@@ -63,7 +74,7 @@ fn references(source: &str, depth: usize) -> Vec<&'static str> {
 fn a_module_imports_only_from_the_layers_before_it() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("crate/src");
     let mut violations = Vec::new();
-    for file in rust_files(root.clone()) {
+    for file in files(root.clone(), "rs") {
         let path = file.strip_prefix(&root).unwrap().with_extension("");
         let modules: Vec<&str> = path.iter().map(|name| name.to_str().unwrap()).filter(|name| *name != "mod").collect();
         if ["lib", "main"].contains(&modules[0]) {

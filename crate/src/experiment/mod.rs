@@ -14,73 +14,58 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+mod config;
 mod control;
-mod export;
-#[doc(hidden)]
-pub mod expression;
 mod fault;
-pub(crate) mod host;
-mod lab;
+mod java;
 mod lesson;
-mod measures;
-mod member;
-mod names;
-mod node_command;
-#[doc(hidden)]
-pub mod program;
-mod question;
 pub(crate) mod reader;
-pub(crate) mod real_client;
 mod report;
-mod runner;
 mod schema;
-mod suffix;
-#[doc(hidden)]
-pub mod syntax;
-mod tool_process;
-mod writer;
+pub(crate) mod writer;
 
-pub(crate) use control::CONTROL_TOKEN;
-pub(crate) use export::Export;
-pub(crate) use lab::RUN_MAX;
-#[cfg(not(target_arch = "wasm32"))]
-pub(crate) use lab::WARM_UP_MAX;
-pub(crate) use lab::{FIXED_NODE_KEYS, check_partition_count};
-pub(crate) use member::simulated_address;
-pub(crate) use runner::unfinished::Unfinished;
-pub(crate) use runner::{FaultStep, FaultStepKind, ProcessIds};
-
-pub use self::{
-    lab::{Lab, WarmUpError},
-    lesson::{Lesson, UnknownChoice, Variant},
-    measures::Measures,
-    member::BadConfig,
-    report::{Judged, Report},
-    schema::{Expected, Experiment, FactKind, RunMode, Text},
-};
-
+pub(crate) use self::config::{INTERNAL_TOPIC_KEYS, InvalidConfig, simulated_address};
+pub(crate) use self::control::CONTROL_TOKEN;
 pub(crate) use self::lesson::FrameFocus;
 #[doc(hidden)]
 pub use self::{
     FaultKind as Harm, FaultTransition as Turn, NodeSelector as Whom, QueryKind as Asks, QueryResult as Answer,
     RunMode as Place, StopMode as Death, WarmUpError as Cold,
 };
+pub use self::{
+    config::BadConfig,
+    lesson::{Lesson, UnknownChoice, Variant},
+    report::{Judged, Report},
+    schema::{Expected, Experiment, FactKind, RunMode, Text},
+};
 #[doc(hidden)]
 pub use self::{
+    config::ClientConfig,
     control::{
         Acknowledgement, ClientCommand, Control, ControlError, NodeCommand, Signal, Stream, Target, TransactionControl,
     },
     fault::*,
-    lab::{Action, EditedFile, Setting, TerminalLine, TerminalLineKind, TerminalView, TopicSummary},
     lesson::{
         Anchor, Bar, CellText, Challenge, Choice, ConsoleSetup, Counter, DecodeLessonError, FilesFocus, Fragment, Knob,
         KnobValue, Narration, NarrationStep, Prediction, Presentation, Tab,
     },
-    measures::*,
-    member::{ClientConfig, Member},
-    names::Names,
-    question::{Field, QueryKind, QueryResult, Question},
     report::Ran,
-    runner::{DatabaseWrite, FaultTransition, Order, ProcessedRecord, Programs},
     schema::*,
+};
+
+// The public paths of the private modules around an experiment.
+#[doc(hidden)]
+pub use crate::console::{EditedFile, TerminalLine, TerminalLineKind, TerminalView};
+#[doc(hidden)]
+pub use crate::lab::{Action, Member, Setting, TopicSummary};
+#[doc(inline)]
+pub use crate::lab::{Lab, WarmUpError};
+#[doc(hidden)]
+pub use crate::runner::{DatabaseWrite, Order, ProcessedRecord, Programs};
+#[doc(inline)]
+pub use crate::script::Measures;
+#[doc(hidden)]
+pub use crate::script::{
+    Acked, Client, ClientKind, Drained, Failure, Field, Names, Outcome, Party, QueryKind, QueryResult, Question, Sent,
+    Thrown, Topic, expression, program, syntax,
 };

@@ -5,7 +5,7 @@ mod expression;
 
 use std::fmt::{Display, Write};
 
-pub(super) use self::expression::{duration, quoted, word};
+pub(crate) use self::expression::{duration, quoted, word};
 use self::expression::{expression, literal};
 use super::{
     ADMIN, Client, ConsoleSetup, Direction, Expected, Experiment, Fact, Fault, FaultKind, FrameFault, NodeSelector,
@@ -205,7 +205,7 @@ impl Writer {
                 }
             }
             FaultKind::Frame(fault) => self.frame_fault(fault),
-            _ => {}
+            FaultKind::Down { .. } | FaultKind::Pause { .. } | FaultKind::LogDir { .. } => {}
         }
         if let FaultKind::Down { restart: Some(restart), .. } = what {
             self.until("start_after", "start_when", &restart.when);

@@ -16,6 +16,7 @@ use self::input::Input;
 use self::options::Options;
 use self::output::Output;
 use crate::disk::DiskError;
+use crate::message::Message;
 
 pub(crate) use batches::BatchLine;
 pub use input::Files;
@@ -48,26 +49,31 @@ impl From<DiskError> for Failure {
 
 /// Runs the tool. As in Kafka, the exit code is 1 after an error, and 0 if damage did not prevent reading on.
 pub fn run(arguments: &[String], files: &mut dyn Files, sink: &mut Sink<'_>) -> i32 {
-    let mut out = Output::new(sink);
-    // The only failure that is left here is a sink that has had enough.
-    let _ = dump_all(arguments, files, &mut out);
-    i32::from(out.has_failed)
+    try_run(arguments, files, sink).unwrap_or_else(|error| {
+        let _ = sink(Stream::Stderr, &format!("{error}\n"));
+        1
+    })
 }
 
-fn dump_all(arguments: &[String], files: &mut dyn Files, out: &mut Output<'_, '_>) -> Result<(), Failure> {
-    let given = options::parse(arguments);
-    match &given {
-        Ok(given) if given.has("help") => out.text += &options::USAGE.help(),
-        Ok(given) if given.has("version") => out.line(format_args!("4.3.0 (steplog {})", env!("CARGO_PKG_VERSION")))?,
-        _ => match given.and_then(|given| Options::of(&given)) {
-            Ok(options) => {
-                for path in &options.files {
-                    let dumped = dump_file(path, &options, files, out);
-                    out.report(dumped)?;
-                }
-            }
-            Err(message) => out.report(Err(Failure::Error(message)))?,
-        },
+/// As [`run`], but returns an error in the arguments instead of printing it.
+pub(crate) fn try_run(arguments: &[String], files: &mut dyn Files, sink: &mut Sink<'_>) -> Result<i32, Message> {
+    let (given, mut out) = (options::parse(arguments)?, Output::new(sink));
+    // The only failure that is left here is a sink that has had enough.
+    let _ = if given.has("help") {
+        out.text += &options::USAGE.help();
+        out.flush()
+    } else if given.has("version") {
+        out.line(format_args!("4.3.0 (steplog {})", env!("CARGO_PKG_VERSION"))).and_then(|()| out.flush())
+    } else {
+        dump_all(&Options::of(&given)?, files, &mut out)
+    };
+    Ok(i32::from(out.has_failed))
+}
+
+fn dump_all(options: &Options, files: &mut dyn Files, out: &mut Output<'_, '_>) -> Result<(), Failure> {
+    for path in &options.files {
+        let dumped = dump_file(path, options, files, out);
+        out.report(dumped)?;
     }
     out.print_findings()?;
     out.flush()

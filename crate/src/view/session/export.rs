@@ -1,7 +1,8 @@
 //! The current branch as an experiment file.
 
 use super::{Session, SessionError};
-use crate::experiment::{Control, Export, Target};
+use crate::experiment::{Control, Target};
+use crate::lab::Export;
 use crate::node::Duration;
 use crate::view::action::{Entry, UserAction};
 
@@ -12,7 +13,7 @@ impl Session {
     /// otherwise replaced with counts of records.
     pub fn export_toml(&self) -> Result<String, SessionError> {
         let (run, journal) = (self.run()?, self.journal());
-        let mut experiment = journal.experiment(&self.lesson).map_err(crate::view::Unplayable::Config)?;
+        let mut experiment = journal.experiment(&self.lesson).map_err(crate::view::RunError::Config)?;
         experiment.seed = run.lab().seed();
         let mut entries = run.entries();
         entries.retain(|entry| entry.position.us <= run.at());

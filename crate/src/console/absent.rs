@@ -1,0 +1,111 @@
+//! Commands that tutorials print and the console lacks: why, and what to run instead.
+
+use super::commands::Call;
+use super::corrections::Corrector;
+use super::outcome::Outcome;
+use crate::message::message;
+use crate::sh::{self, Operation, Word};
+use crate::spelling::nearest_within;
+use crate::tools::command_line::{Launch, command_names};
+use crate::tools::{AbsentTool, ToolKind};
+
+const ZOOKEEPER_SHELLS: &str = "zookeeper-shell zookeeper-client zkCli";
+/// `# kafka-topics --list` is a comment, or a command behind root's prompt.
+pub(super) fn commented_command(line: &str) -> Outcome {
+    let command = sh::without_prompt(line).trim_start_matches('#').trim();
+    let is_kafka = |operation: &Operation| {
+        let Operation::Pipeline(commands) = operation else { return false };
+        commands.iter().any(|command| {
+            let words: Vec<String> = command.words.iter().filter_map(Word::unexpanded).collect();
+            let Launch { name, args, .. } = Launch::of(&words);
+            let is_known = name == "kcat" || name.starts_with("kafka-") && command_names().contains(&name);
+            is_known && args.iter().any(|arg| arg.starts_with('-') || arg.ends_with(".properties"))
+        })
+    };
+    match sh::parse(command) {
+        Ok(script) if script.iter().any(is_kafka) => Outcome::remark(message!("console-comment")).instead(command),
+        _ => Outcome::default(),
+    }
+}
+
+/// A command that reads a server's log, or waits for a file to grow.
+pub(super) fn followed_file(call: &Call<'_>) -> Option<Outcome> {
+    let is_reader = ["tail", "cat", "less", "more", "grep", "head"].contains(&call.name);
+    let logs = ["server.log", "controller.log", "kafkaServer.out", "nohup.out", "kafka.log", "state-change.log"];
+    if is_reader && call.args.iter().any(|arg| logs.iter().any(|log| arg.ends_with(log))) {
+        return Some(Outcome::refusal(message!("console-no-server-log")).offer("docker ps"));
+    }
+    let (program, mut arguments) = (call.name == "tail").then(|| call.split_program())?;
+    arguments.has("f").then(|| {
+        arguments.0.retain(|field| field.value != "-f");
+        Outcome::refusal(message!("console-tail-follow")).correct(arguments.after(&program))
+    })
+}
+
+impl Corrector<'_> {
+    /// Offers the tool's successor, if it has one.
+    pub fn absent_tool(&self, call: &Call<'_>, tool: &AbsentTool) -> Outcome {
+        let (name, (_, mut arguments)) = (tool.name, call.split_program());
+        let mut outcome = Outcome::refusal(tool.explanation());
+        outcome.hints.extend(call.is_one_of(ZOOKEEPER_SHELLS).then(|| message!("console-metadata-tools")));
+        let (kind, flags): (_, &[&str]) = match name {
+            "kafka-preferred-replica-election" if arguments.has("path-to-json-file") => {
+                (ToolKind::LeaderElection, &["--election-type", "preferred"])
+            }
+            "kafka-preferred-replica-election" => {
+                (ToolKind::LeaderElection, &["--election-type", "preferred", "--all-topic-partitions"])
+            }
+            "kafka-consumer-offset-checker" => {
+                arguments.replace("topic", &[]);
+                (ToolKind::ConsumerGroups, &["--describe"])
+            }
+            "kafka-simple-consumer-shell" => (ToolKind::ConsoleConsumer, &[]),
+            "kafka-list-topic" => (ToolKind::Topics, &["--describe"]),
+            "kafka-delete-topic" => (ToolKind::Topics, &["--delete"]),
+            "kafka-create-topic" => {
+                arguments.rename("replica", "--replication-factor");
+                (ToolKind::Topics, &["--create"])
+            }
+            _ if call.is_one_of(ZOOKEEPER_SHELLS)
+                || ["kafka-broker-api-versions", "kafka-metadata-shell"].contains(&name) =>
+            {
+                arguments.0.clear();
+                (ToolKind::MetadataQuorum, &["describe", "--status"])
+            }
+            _ => return outcome.hint(message!("console-skip-step")),
+        };
+        arguments.push(flags);
+        let corrected = self.correct_arguments(&format!("{}.sh", kind.script()), kind, arguments, None);
+        Outcome { hints: [outcome.hints, corrected.hints].concat(), status: 1, ..corrected }
+    }
+
+    /// For a name that is not in the table of commands.
+    pub fn unknown_command(&self, call: &Call<'_>) -> Outcome {
+        let (name, (_, arguments)) = (call.name, call.split_program());
+        if let Some(start) =
+            call.args.iter().position(|arg| ToolKind::from_name(arg).is_some() && arg.contains("kafka-"))
+        {
+            // Such as `watch` and `timeout`.
+            let rest: Vec<&str> = call.program[1 + start..].iter().map(|field| field.source.as_str()).collect();
+            return Outcome::refusal(message!("console-no-command", name)).correct(rest.join(" "));
+        }
+        if let Some(script) =
+            call.program.first().and_then(|path| self.files.text_of(self.cluster, &path.value, &mut Outcome::default()))
+        {
+            return Outcome::refusal(message!("console-no-script-files")).offer(script.trim_end());
+        }
+        let (names, missing) =
+            (command_names(), Outcome { status: 127, ..Outcome::error(format!("{name}: command not found")) });
+        match nearest_within(name, names.iter().map(String::as_str), name.len() / 5) {
+            Some(known) => match ToolKind::from_name(known) {
+                Some(kind) => Outcome {
+                    stderr: missing.stderr,
+                    status: 127,
+                    ..self.correct_arguments(known, kind, arguments, None)
+                },
+                None => missing.correct(arguments.after(known)),
+            },
+            None => missing.hint(message!("console-see-help")).offer("help"),
+        }
+    }
+}

@@ -1,0 +1,217 @@
+//! The page's console: terminals, their jobs, text files, and corrections of commands that fail.
+//!
+//! In: typed lines, signals, and the events of the terminals' processes. Out: what each terminal shows, and calls of a
+//! [`Cluster`], which is all that the console knows of the simulation.
+
+mod absent;
+mod arguments;
+mod cluster;
+mod commands;
+mod completion;
+mod corrections;
+mod files;
+mod history;
+mod job;
+mod logs;
+mod nodes;
+mod outcome;
+mod pipeline;
+mod process;
+mod reassignment;
+mod servers;
+mod spelling;
+mod stage;
+mod terminal;
+mod tools;
+mod trial;
+mod variables;
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+pub(crate) use self::arguments::Arguments;
+pub(crate) use self::cluster::{Cluster, NodeStatus};
+pub(crate) use self::history::{ConsoleEvent, ConsoleEventKind};
+pub(crate) use self::process::Process;
+pub(crate) use self::reassignment::Reassignments;
+pub use self::terminal::{EditedFile, TerminalLine, TerminalLineKind, TerminalView};
+
+use self::completion::Completer;
+use self::files::Files;
+use self::history::History;
+use self::job::{Job, Shell};
+use self::nodes::{NodeCommands, NodeStarts};
+use self::outcome::Outcome;
+use self::terminal::Terminal;
+use self::trial::Trial;
+use self::variables::Variables;
+use crate::experiment::Signal;
+use crate::message::{Message, message};
+use crate::node::{ConsoleInput, ConsoleOutput, EventId, Reply};
+use crate::ordered::BTreeMap;
+use crate::pasted::{Pasted, with_line_feeds};
+use crate::sh::{self, SyntaxError};
+use crate::sim::{Change, ProcessId, Stepped};
+
+const TERMINALS: usize = 4;
+
+/// The error says why a request of the reader is refused.
+pub(crate) type Check<T = ()> = Result<T, Message>;
+
+/// The terminals share files and variables, because the blocks of a chapter run in any of them. A clone shares its
+/// texts with the original, which keeps keyframes small.
+#[derive(Clone, Default)]
+pub(crate) struct Console {
+    terminals: [Terminal; TERMINALS],
+    files: Files,
+    variables: Variables,
+    node_starts: NodeStarts,
+    history: History,
+}
+
+impl Console {
+    pub fn add_files(&mut self, files: &BTreeMap<String, String>) {
+        self.files.extend(files);
+    }
+
+    pub fn history(&self) -> &[Arc<ConsoleEvent>] {
+        self.history.events()
+    }
+
+    pub fn processes(&self) -> Vec<ProcessId> {
+        self.terminals.iter().filter_map(Terminal::process).collect()
+    }
+
+    pub fn view(&self, cluster: &dyn Cluster, id: usize) -> TerminalView {
+        self.terminals.get(id).unwrap_or(&Terminal::default()).view(cluster)
+    }
+
+    /// The whole words that can replace the last one, sorted. A directory ends in `/`.
+    pub fn complete(&self, cluster: &dyn Cluster, line: &str) -> Vec<String> {
+        Completer { files: &self.files, cluster }.complete(line)
+    }
+
+    /// The incomplete command that the terminal's next line continues. Usually it is empty.
+    pub fn continued_command(&self, id: usize) -> Check<&str> {
+        let terminal =
+            self.terminals.get(id).ok_or_else(|| message!("console-no-terminal", id, last = TERMINALS - 1))?;
+        Ok(&terminal.continued)
+    }
+
+    pub fn enter_line(&mut self, cluster: &mut dyn Cluster, id: usize, line: String, event: EventId) {
+        let Some(terminal) = self.terminals.get_mut(id) else { return };
+        let line = with_line_feeds(line.strip_suffix('\r').unwrap_or(&line));
+        match &terminal.job {
+            Some(job) if job.reads_terminal => {
+                line.split('\n').for_each(|line| terminal.push(TerminalLineKind::Input, line.to_owned()));
+                self.give_lines(cluster, id, &format!("{line}\n"), event);
+            }
+            _ => {
+                terminal.typed_ahead.push_back(line);
+                self.run_typed_lines(cluster, id, event);
+            }
+        }
+    }
+
+    fn run_typed_lines(&mut self, cluster: &mut dyn Cluster, id: usize, event: EventId) {
+        while self.terminals[id].job.is_none()
+            && let Some(line) = self.terminals[id].typed_ahead.pop_front()
+        {
+            let terminal = &mut self.terminals[id];
+            let is_new = terminal.continued.is_empty();
+            let text = std::mem::take(&mut terminal.continued) + &line;
+            terminal.editing = None;
+            match is_new {
+                true => terminal.push(TerminalLineKind::Command, sh::without_prompt(&line).to_owned()),
+                false => terminal.push(TerminalLineKind::Input, line),
+            }
+            match sh::parse(&text) {
+                Err(SyntaxError::Incomplete) => terminal.continued = text + "\n",
+                Err(SyntaxError::Invalid(message)) => {
+                    terminal.status = 1;
+                    terminal.trial.iter_mut().for_each(|trial| *trial = Trial::INVALID);
+                    terminal.hint(&message);
+                    pasted_characters(&text).iter().for_each(|pasted| terminal.hint(pasted));
+                }
+                Ok(script) => {
+                    let remarks = if script.is_empty() { absent::commented_command(&text) } else { Outcome::default() };
+                    terminal.job = Some(Job::new(script, terminal.status));
+                    self.with_job(cluster, id, event, |shell| {
+                        shell.hinted(remarks);
+                        Ok(())
+                    });
+                }
+            }
+        }
+    }
+
+    /// Gives the terminal's job an input, and runs it until it waits for a process or ends.
+    fn with_job(
+        &mut self,
+        cluster: &mut dyn Cluster,
+        id: usize,
+        event: EventId,
+        input: impl FnOnce(&mut Shell<'_>) -> Check,
+    ) {
+        let Some(job) = self.terminals[id].job.take() else { return };
+        let mut shell = Shell { console: self, cluster, job, terminal: id, event };
+        let result = input(&mut shell);
+        shell.proceed(result);
+    }
+
+    pub fn signal(&mut self, cluster: &mut dyn Cluster, id: usize, signal: Signal, event: EventId) {
+        let Some(terminal) = self.terminals.get_mut(id) else { return };
+        (terminal.continued, terminal.editing) = (String::new(), None);
+        match signal {
+            Signal::Interrupt => {
+                terminal.push(TerminalLineKind::Stdout, "^C".to_owned());
+                terminal.typed_ahead.clear();
+                terminal.job.iter_mut().for_each(Job::abandon);
+                self.terminals[id].give_input(cluster, ConsoleInput::Interrupt, event);
+            }
+            Signal::EndOfInput => self.terminals[id].give_input(cluster, ConsoleInput::EndOfInput, event),
+        }
+    }
+
+    /// Gives the terminals what an event means for their processes.
+    pub fn follow(&mut self, cluster: &mut dyn Cluster, stepped: &Stepped) {
+        let Stepped { event, ref replies, change, .. } = *stepped;
+        for id in 0..TERMINALS {
+            let Some(process) = self.terminals[id].process() else { continue };
+            if change == Some(Change::Booted(process)) {
+                self.terminals[id].on_booted(cluster, event);
+            }
+            let outputs = replies.iter().filter_map(|(from, _, reply)| match reply {
+                Reply::Console(output) if *from == process => Some(output),
+                _ => None,
+            });
+            for (index, output) in outputs.enumerate() {
+                let remark = cluster.tool(process).and_then(|tool| tool.remark(index)).cloned();
+                self.with_job(cluster, id, event, |shell| shell.take_output(output, remark));
+                if matches!(output, ConsoleOutput::Exit(_)) {
+                    self.run_typed_lines(cluster, id, event);
+                }
+            }
+        }
+        if let Some(Change::Exited { process, .. }) = change {
+            self.node_commands(cluster).restart_if_wanted(process, event);
+        }
+    }
+
+    fn give_lines(&mut self, cluster: &mut dyn Cluster, id: usize, text: &str, event: EventId) {
+        self.history.record(cluster.elapsed(), id, ConsoleEventKind::Input(text.to_owned()));
+        for line in text.lines() {
+            self.terminals[id].give_input(cluster, ConsoleInput::Line(Bytes::copy_from_slice(line.as_bytes())), event);
+        }
+    }
+
+    fn node_commands<'a>(&'a mut self, cluster: &'a mut dyn Cluster) -> NodeCommands<'a> {
+        NodeCommands { cluster, files: &self.files, starts: &mut self.node_starts, history: &mut self.history }
+    }
+}
+
+/// Unusual spaces separate words here, so they cause no error.
+fn pasted_characters(line: &str) -> Option<Message> {
+    Pasted::find_in_any_text(&line.replace(char::is_whitespace, " ")).map(|pasted| message!("console-pasted", pasted))
+}

@@ -1,0 +1,143 @@
+//! Nodes as containers: `docker` and its verbs.
+
+use super::commands::Call;
+use super::files::Files;
+use super::history::History;
+use super::outcome::{Done, Outcome};
+use super::{Check, Cluster, ConsoleEventKind};
+use crate::experiment::{Control, NodeCommand, Role, ServerNode};
+use crate::message::{Message, message};
+use crate::node::{Duration, EventId};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::sim::{ProcessId, ProcessState};
+use crate::tools::command_line::DockerVerb;
+
+/// Until a fault has been applied.
+pub(super) const SETTLING: Duration = Duration::from_ms(1);
+
+/// What the console remembers about starting nodes.
+#[derive(Clone, Default)]
+pub(super) struct NodeStarts {
+    /// The node that each properties file has started, by the file's name.
+    pub by_file: BTreeMap<String, i32>,
+    /// Nodes that start again as soon as they have shut down.
+    pending: BTreeSet<i32>,
+}
+
+/// The commands that list, start and stop nodes.
+pub(super) struct NodeCommands<'a> {
+    pub cluster: &'a mut dyn Cluster,
+    pub files: &'a Files,
+    pub starts: &'a mut NodeStarts,
+    pub history: &'a mut History,
+}
+
+impl NodeCommands<'_> {
+    /// A node that is shutting down starts when it has exited.
+    pub fn command(&mut self, call: &Call<'_>, node: i32, command: NodeCommand) -> Check {
+        match self.cluster.command_node(node, command, call.event) {
+            Ok(()) => self.record(call.terminal, Control::Node { node, command }),
+            Err(_) if command == NodeCommand::Start && self.cluster.is_stopped(node) => {
+                _ = self.starts.pending.insert(node)
+            }
+            Err(obstacle) => return Err(obstacle),
+        }
+        Ok(())
+    }
+
+    pub fn record(&mut self, terminal: usize, control: Control) {
+        self.history.record(self.cluster.elapsed(), terminal, ConsoleEventKind::Control(control));
+    }
+
+    pub fn restart_if_wanted(&mut self, exited: ProcessId, event: EventId) {
+        let node = self.cluster.nodes().iter().find(|node| node.process == exited).map(|node| node.id);
+        if let Some(node) = node
+            && self.starts.pending.remove(&node)
+            && self.cluster.command_node(node, NodeCommand::Start, event).is_ok()
+        {
+            self.record(0, Control::Node { node, command: NodeCommand::Start });
+        }
+    }
+
+    pub fn docker(&mut self, call: &Call<'_>) -> Done {
+        let (verb, operands) = (call.args.first().map_or("", String::as_str), call.operands());
+        let names = operands.get(1..).unwrap_or_default();
+        let is_compose = call.program.iter().any(|field| field.value.ends_with("compose"));
+        let command = match verb {
+            "ps" | "ls" | "get" => return Ok(Outcome::text(self.docker_ps())),
+            "logs" => return Ok(Outcome::refusal(message!("console-no-server-log")).offer("docker ps")),
+            "" | "version" | "info" | "run" | "pull" | "build" | "images" | "network" | "volume" | "apply"
+            | "create" => {
+                return Ok(Outcome::remark(message!("console-installed")));
+            }
+            "up" if !self.cluster.node_ids().iter().any(|node| self.cluster.is_stopped(*node)) => {
+                return Ok(Outcome::remark(message!("console-installed")));
+            }
+            "up" => NodeCommand::Start,
+            "down" | "restart" => NodeCommand::ShutDown,
+            _ => match DockerVerb::named(verb).filter(|_| names.len() + 1 == call.args.len()) {
+                Some(verb) if is_compose || !names.is_empty() => verb.into(),
+                _ => return Ok(Outcome::refusal(message!("console-docker-usage")).offer("docker ps")),
+            },
+        };
+        let mut outcome = Outcome { pause: (!call.is_last).then_some(SETTLING), ..Outcome::default() };
+        let applies = |node: &&ServerNode| self.cluster.is_stopped(node.id) == (command == NodeCommand::Start);
+        let all = self.cluster.experiment().cluster.nodes.iter().filter(applies).map(ServerNode::host);
+        let names: Vec<String> =
+            if names.is_empty() { all.collect() } else { names.iter().map(|name| (*name).to_owned()).collect() };
+        for name in names {
+            if name.contains("zookeeper") || name.starts_with("zk") {
+                outcome.hints.push(message!("console-no-zookeeper"));
+                continue;
+            }
+            let failed = |why: Message| Outcome::own_error(message!("console-docker-error", why)).offer("docker ps");
+            let node = self
+                .cluster
+                .container(&name)
+                .ok_or_else(|| failed(Message::verbatim(format!("No such container: {name}"))))?;
+            let command = if verb == "restart" && self.cluster.is_stopped(node) { NodeCommand::Start } else { command };
+            self.command(call, node, command).map_err(failed)?;
+            if verb == "restart" && command == NodeCommand::ShutDown {
+                self.starts.pending.insert(node);
+            }
+            outcome.stdout += &format!("{name}\n");
+        }
+        Ok(if verb == "down" {
+            outcome.hint(message!("console-data-kept")).offer("docker compose up -d")
+        } else {
+            outcome
+        })
+    }
+
+    /// Includes the nodes that are down, like `docker ps -a`.
+    fn docker_ps(&self) -> String {
+        let mut table = format!("{:<15}{:<15}{:<20}STATUS\n", "NAMES", "IMAGE", "ROLES");
+        for node in &self.cluster.experiment().cluster.nodes {
+            let Some(process) = self.cluster.node(node.id) else { continue };
+            let roles = node.roles.iter().copied().map(Role::name);
+            let Some(run) = process.last_run else { continue };
+            let seconds = |since| self.cluster.now().since(since).as_ms() / 1_000;
+            let status = match (process.state, run.dead_at) {
+                // 128 + SIGKILL.
+                (_, Some(at)) => format!("Exited ({}) {} seconds ago", run.exit_code.unwrap_or(137), seconds(at)),
+                (ProcessState::Stopped, _) => format!("Up {} seconds (Paused)", seconds(run.spawned_at)),
+                _ => format!("Up {} seconds", seconds(run.spawned_at)),
+            };
+            let roles = roles.collect::<Vec<_>>().join(",");
+            table += &format!("{:<15}{:<15}{roles:<20}{status}\n", node.host(), "steplog/kafka");
+        }
+        table
+    }
+}
+
+impl From<DockerVerb> for NodeCommand {
+    fn from(verb: DockerVerb) -> NodeCommand {
+        match verb {
+            DockerVerb::Kill => NodeCommand::Kill,
+            DockerVerb::Stop => NodeCommand::ShutDown,
+            DockerVerb::Start => NodeCommand::Start,
+            DockerVerb::Pause => NodeCommand::Pause,
+            DockerVerb::Unpause => NodeCommand::Resume,
+        }
+    }
+}

@@ -1,0 +1,84 @@
+//! The result of a command that the shell runs by itself.
+
+use crate::message::Message;
+use crate::node::Duration;
+
+/// The error is an outcome too, so that a check can end a command.
+pub(super) type Done = Result<Outcome, Box<Outcome>>;
+
+#[derive(Debug, Default)]
+pub(super) struct Outcome {
+    pub status: i32,
+    pub stdout: String,
+    pub stderr: String,
+    /// `stderr` in each language, if it is our own text.
+    pub stderr_message: Option<Message>,
+    /// Our own remarks. They are never redirected.
+    pub hints: Vec<Message>,
+    pub offers: Vec<Offer>,
+    /// How long the next command waits for this one's effect.
+    pub pause: Option<Duration>,
+}
+
+/// A command line that the reader can run with a click.
+#[derive(Debug)]
+pub(super) enum Offer {
+    /// A next step, such as `help`. The other kinds are corrections, which are tried before they are shown.
+    Command(String),
+    /// In place of the whole statement.
+    Statement(String),
+    /// The statement again, with this program and these arguments, and after `first` if that is not empty.
+    Corrected { first: String, program: String },
+}
+
+impl Outcome {
+    pub fn text(stdout: String) -> Outcome {
+        Outcome { stdout, ..Outcome::default() }
+    }
+
+    /// A success that has only a remark.
+    pub fn remark(hint: Message) -> Outcome {
+        Outcome::default().hint(hint)
+    }
+
+    /// The console cannot do it.
+    pub fn refusal(hint: Message) -> Outcome {
+        Outcome { status: 1, ..Outcome::remark(hint) }
+    }
+
+    /// It fails in the same way on a real machine.
+    pub fn error(message: String) -> Outcome {
+        Outcome { status: 1, stderr: message + "\n", ..Outcome::default() }
+    }
+
+    /// The same, in our own words.
+    pub fn own_error(message: Message) -> Outcome {
+        Outcome { stderr_message: Some(message.clone()), ..Outcome::error(message.to_string()) }
+    }
+
+    pub fn hint(mut self, hint: Message) -> Outcome {
+        self.hints.push(hint);
+        self
+    }
+
+    pub fn offer(mut self, command: impl Into<String>) -> Outcome {
+        self.offers.push(Offer::Command(command.into()));
+        self
+    }
+
+    pub fn correct(mut self, program: String) -> Outcome {
+        self.offers.push(Offer::Corrected { first: String::new(), program });
+        self
+    }
+
+    pub fn instead(mut self, statement: impl Into<String>) -> Outcome {
+        self.offers.push(Offer::Statement(statement.into()));
+        self
+    }
+}
+
+impl From<Message> for Box<Outcome> {
+    fn from(hint: Message) -> Box<Outcome> {
+        Box::new(Outcome::refusal(hint))
+    }
+}

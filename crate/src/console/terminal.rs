@@ -1,0 +1,208 @@
+//! The console's terminals as state of the run: what each has printed, and the process of its tool.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use serde::Serialize;
+
+use super::{Cluster, Job, Process, Trial};
+use crate::message::{Language, Message};
+use crate::node::{ConsoleInput, EventId};
+use crate::sim::ProcessId;
+use crate::tools::Tool;
+
+/// Older lines are dropped.
+pub(super) const LINES_MAX: usize = 1_000;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum TerminalLineKind {
+    /// Typed at the shell's prompt.
+    Command,
+    /// Typed into a running tool, or the continuation of a command.
+    Input,
+    Stdout,
+    Stderr,
+    /// The console's own remark.
+    Hint,
+    /// A command line that the reader may want to run next.
+    Offer,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct TerminalLine {
+    pub kind: TerminalLineKind,
+    /// Without the prompt and the line break.
+    pub text: String,
+    /// The text in each language, if it is our own.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) message: Option<Message>,
+}
+
+/// What a terminal does with the next line.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum TerminalState {
+    /// It begins a command.
+    Ready,
+    /// It continues an incomplete command.
+    Continuing,
+    /// It is a record for the running producer.
+    Producing,
+    /// A command is running, and is not waiting for a line.
+    Busy,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct TerminalView {
+    /// Whether a tool is running.
+    pub running: bool,
+    state: TerminalState,
+    /// `$ ` at the shell, `> ` in a continued command, and the tool's own while one is running.
+    pub prompt: String,
+    pub lines: Vec<TerminalLine>,
+    /// The file that `vi` has opened. The next line or signal closes it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub editing: Option<EditedFile>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct EditedFile {
+    pub path: String,
+    /// The path as a command line spells it.
+    pub word: String,
+    pub text: String,
+}
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Terminal {
+    /// Each tool is a new run of this process.
+    process: Option<ProcessId>,
+    pub job: Option<Job>,
+    /// The exit code of the last command.
+    pub status: i32,
+    /// The input for a tool that has not booted yet.
+    early_input: Option<Vec<ConsoleInput>>,
+    /// The lines that run when the job has ended.
+    pub typed_ahead: VecDeque<String>,
+    /// The lines of a command that is not complete yet.
+    pub continued: String,
+    pub editing: Option<EditedFile>,
+    /// The node of `docker exec -it NAME bash`.
+    pub container: Option<i32>,
+    /// Only in the copy of a console in which a correction is tried.
+    pub trial: Option<Trial>,
+    /// Shared between keyframes.
+    lines: Arc<VecDeque<Arc<TerminalLine>>>,
+    /// Whether the last line has no line break yet.
+    is_line_open: bool,
+}
+
+impl Terminal {
+    pub fn push(&mut self, kind: TerminalLineKind, text: String) {
+        self.push_line(TerminalLine { kind, text, message: None });
+    }
+
+    fn push_line(&mut self, line: TerminalLine) {
+        let lines = Arc::make_mut(&mut self.lines);
+        if lines.len() == LINES_MAX {
+            lines.pop_front();
+        }
+        lines.push_back(Arc::new(line));
+        self.is_line_open = false;
+    }
+
+    /// Appends output, which may end in the middle of a line.
+    pub fn write(&mut self, kind: TerminalLineKind, output: &str) {
+        for piece in output.split_inclusive('\n') {
+            let text = piece.strip_suffix('\n').unwrap_or(piece);
+            match Arc::make_mut(&mut self.lines).back_mut().filter(|last| self.is_line_open && last.kind == kind) {
+                Some(last) => Arc::make_mut(last).text += text,
+                None => self.push(kind, text.to_owned()),
+            }
+            self.is_line_open = text.len() == piece.len();
+        }
+    }
+
+    pub fn hint(&mut self, message: &Message) {
+        self.push_translated(TerminalLineKind::Hint, &message.to_string(), message);
+    }
+
+    /// Appends standard error. `message` is the same in each language, if the text is our own.
+    pub fn write_error(&mut self, output: &str, message: Option<&Message>) {
+        let kind = TerminalLineKind::Stderr;
+        let continues_line = self.is_line_open && self.lines.back().is_some_and(|last| last.kind == kind);
+        match message {
+            Some(message) if !continues_line => self.push_translated(kind, output, message),
+            _ => self.write(kind, output),
+        }
+    }
+
+    /// A message has equally many lines in each language.
+    fn push_translated(&mut self, kind: TerminalLineKind, english: &str, message: &Message) {
+        let chinese = message.text(Language::Chinese);
+        let mut chinese = chinese.lines();
+        for text in english.lines() {
+            let message = Message::translated(text.to_owned(), chinese.next().unwrap_or(text).to_owned());
+            self.push_line(TerminalLine { kind, text: text.to_owned(), message: Some(message) });
+        }
+    }
+
+    pub fn clear(&mut self) {
+        (self.lines, self.is_line_open) = (Arc::default(), false);
+    }
+
+    pub fn process(&self) -> Option<ProcessId> {
+        self.process
+    }
+
+    /// The one that runs, or that ran last.
+    pub fn tool<'a>(&self, cluster: &'a dyn Cluster) -> Option<&'a Tool> {
+        cluster.tool(self.process?)
+    }
+
+    pub fn start(&mut self, cluster: &mut dyn Cluster, id: usize, process: Process, event: EventId) {
+        self.process = Some(cluster.start(id, self.process, process, event));
+        self.early_input = Some(Vec::new());
+    }
+
+    pub fn on_booted(&mut self, cluster: &mut dyn Cluster, event: EventId) {
+        for input in self.early_input.take().unwrap_or_default() {
+            self.give_input(cluster, input, event);
+        }
+    }
+
+    pub fn give_input(&mut self, cluster: &mut dyn Cluster, input: ConsoleInput, event: EventId) {
+        match (&mut self.early_input, self.process) {
+            (Some(early), _) => early.push(input),
+            (None, Some(process)) => cluster.give_input(process, input, event),
+            (None, None) => {}
+        }
+    }
+
+    pub fn view(&self, cluster: &dyn Cluster) -> TerminalView {
+        let tool_prompt = self.tool(cluster).map_or("", Tool::prompt);
+        let (state, prompt) = match &self.job {
+            Some(job) if job.reads_terminal && !tool_prompt.is_empty() => (TerminalState::Producing, tool_prompt),
+            Some(_) => (TerminalState::Busy, ""),
+            None if self.continued.is_empty() => (TerminalState::Ready, "$ "),
+            None => (TerminalState::Continuing, "> "),
+        };
+        TerminalView {
+            running: self.job.is_some(),
+            state,
+            prompt: prompt.to_owned(),
+            lines: self.lines.iter().map(|line| TerminalLine::clone(line)).collect(),
+            editing: self.editing.clone(),
+        }
+    }
+}

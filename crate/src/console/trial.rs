@@ -1,0 +1,91 @@
+//! Tries a correction in a copy of the cluster, so that the console offers none that fails.
+
+use std::ops::Range;
+
+use super::job::Shell;
+use super::outcome::{Offer, Outcome};
+use super::terminal::Terminal;
+use crate::message::{Message, message};
+use crate::node::Duration;
+use crate::sh::without_prompt;
+
+/// A command that still runs after these has not failed: a consumer, or a producer that waits for input.
+const DURATION_MAX: Duration = Duration::from_ms(2_000);
+const EVENTS_MAX: usize = 2_000;
+
+/// Of one command line, which may be a long loop. Further corrections are not offered.
+const TRIALS_MAX: usize = 16;
+
+#[derive(Debug, Clone)]
+pub(super) enum Trial {
+    Running,
+    /// `statement` is a range of the line without its prompt.
+    Failed {
+        statement: Range<usize>,
+        hints: Vec<Message>,
+        correction: Option<String>,
+    },
+}
+
+impl Trial {
+    /// Of a line with a syntax error.
+    pub(super) const INVALID: Trial = Trial::Failed { statement: 0..0, hints: Vec::new(), correction: None };
+}
+
+impl Shell<'_> {
+    /// If the correction fails and has a correction of its own, that is applied and tried in turn.
+    pub fn offer_if_it_works(&mut self, offer: &Offer) {
+        let is_trial = self.console.terminals[self.terminal].trial.is_some();
+        let Some(mut line) = self.corrected_line(offer).filter(|_| !is_trial) else { return };
+        while self.job.tried.len() < TRIALS_MAX && self.job.tried.insert(line.clone()) {
+            let Some(Trial::Failed { statement, hints, correction }) = self.try_line(&line) else {
+                return self.offer(line);
+            };
+            hints.into_iter().for_each(|hint| self.hint(&hint));
+            let Some(correction) = correction else {
+                let hint = message!("correction-fails-too", line = line.replace(['\n', '`'], " "));
+                return self.hint(&hint);
+            };
+            let text = without_prompt(&line);
+            let (before, after) = (text.get(..statement.start), text.get(statement.end..));
+            line = format!("{}{correction}{}", before.unwrap_or_default(), after.unwrap_or_default());
+        }
+    }
+
+    /// Ends the trial, if this is one, with its first failure.
+    pub fn fail_trial(&mut self, outcome: &Outcome) {
+        if matches!(self.console.terminals[self.terminal].trial, Some(Trial::Running)) {
+            let (statement, hints) = (self.job.statement.range.clone(), outcome.hints.clone());
+            // A choice, such as the node to stop, is the reader's.
+            let mut corrections = outcome.offers.iter().filter_map(|offer| self.corrected_line(offer));
+            let correction = corrections.next().filter(|_| corrections.next().is_none());
+            self.console.terminals[self.terminal].trial = Some(Trial::Failed { statement, hints, correction });
+        }
+    }
+
+    fn corrected_line(&self, offer: &Offer) -> Option<String> {
+        Some(match offer {
+            Offer::Command(_) => return None,
+            Offer::Statement(line) => line.clone(),
+            Offer::Corrected { first, program } if first.is_empty() => self.statement_with(program),
+            Offer::Corrected { first, program } => format!("{first} && {}", self.statement_with(program)),
+        })
+    }
+
+    /// The other terminals give the copy no further input.
+    fn try_line(&self, line: &str) -> Option<Trial> {
+        let (mut copy, mut cluster, id) = (self.console.clone(), self.cluster.fork(), self.terminal);
+        copy.terminals = Default::default();
+        copy.terminals[id].clone_from(&self.console.terminals[id]);
+        copy.terminals[id].typed_ahead.clear();
+        copy.terminals[id].trial = Some(Trial::Running);
+        copy.enter_line(&mut *cluster, id, line.to_owned(), self.event);
+        let end = cluster.now() + DURATION_MAX;
+        for _ in 0..EVENTS_MAX {
+            let Terminal { job: Some(_), trial: Some(Trial::Running), .. } = copy.terminals[id] else { break };
+            let Some(stepped) = cluster.step_until(end) else { break };
+            copy.follow(&mut *cluster, &stepped);
+        }
+        copy.terminals[id].trial.take()
+    }
+}

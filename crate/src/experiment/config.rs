@@ -1,0 +1,248 @@
+//! The configurations of an experiment's nodes and clients, and their errors.
+
+use std::fmt;
+
+use super::{ClientKind, Experiment, Role, ServerNode};
+use crate::broker::{Server, ServerConfig};
+use crate::client::{
+    AdminConfig, Client, ConfigError, ConsumerConfig, ConsumerPlugins, ConsumerSettings, ProducerConfig,
+    ProducerPlugins, ProducerSettings, ShareConsumerSettings,
+};
+use crate::config::{self, GROUP_KEYS};
+use crate::disk::MemoryDisk;
+use crate::message::{Argument, Message, message};
+use crate::node::Address;
+use crate::ordered::BTreeMap;
+use crate::script::program::Program;
+
+/// All simulated brokers use the same port, because each node has its own host.
+const BROKER_PORT: u16 = 9092;
+const CONTROLLER_PORT: u16 = 9093;
+
+/// Keys that default to the number of brokers, each with its highest default.
+pub(crate) const INTERNAL_TOPIC_KEYS: [(&str, usize); 5] = [
+    ("offsets.topic.replication.factor", 3),
+    ("transaction.state.log.replication.factor", 3),
+    ("transaction.state.log.min.isr", 2),
+    ("share.coordinator.state.topic.replication.factor", 3),
+    ("share.coordinator.state.topic.min.isr", 2),
+];
+
+/// A client's settings, and the plugins that its program defines.
+#[derive(Debug, Clone)]
+pub enum ClientConfig {
+    Producer(ProducerConfig, ProducerPlugins),
+    Consumer(ConsumerConfig, ConsumerPlugins),
+    Admin(AdminConfig),
+    Raw(AdminConfig),
+    /// A producer with settings that [`ProducerConfig`] cannot hold, such as a transactional id.
+    ExtendedProducer(ProducerSettings, ProducerPlugins),
+    /// A consumer with settings that [`ConsumerConfig`] cannot hold, such as a group.
+    ExtendedConsumer(ConsumerSettings, ConsumerPlugins),
+    #[doc(hidden)]
+    ShareConsumer(ShareConsumerSettings),
+}
+
+/// A configuration that Kafka would reject.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct BadConfig {
+    /// The client's name, or `node 1`.
+    pub of: String,
+    pub why: String,
+}
+
+impl fmt::Display for BadConfig {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.of, self.why)
+    }
+}
+
+impl std::error::Error for BadConfig {}
+
+impl From<InvalidConfig> for BadConfig {
+    fn from(InvalidConfig { of, why }: InvalidConfig) -> BadConfig {
+        BadConfig { of: of.to_string(), why: why.to_string() }
+    }
+}
+
+/// A [`BadConfig`] that can be shown in any language.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct InvalidConfig {
+    pub of: Message,
+    pub why: Message,
+}
+
+impl InvalidConfig {
+    /// `of` is a name, which is not translated.
+    pub fn new(of: &str, why: Message) -> InvalidConfig {
+        InvalidConfig { of: of.to_message(), why }
+    }
+
+    pub(super) fn of_node(node: &ServerNode, error: &config::ConfigError) -> InvalidConfig {
+        InvalidConfig { of: message!("file-node", id = node.id), why: error.to_message() }
+    }
+
+    pub(super) fn of_client(client: &super::Client, error: &ConfigError) -> InvalidConfig {
+        InvalidConfig::new(&client.name, misplaced_group_key(client).map_or_else(|| error.to_message(), |(_, why)| why))
+    }
+}
+
+impl Argument for InvalidConfig {
+    fn to_message(&self) -> Message {
+        self.of.with_detail(&self.why)
+    }
+}
+
+impl fmt::Display for InvalidConfig {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.to_message().fmt(f)
+    }
+}
+
+impl std::error::Error for InvalidConfig {}
+
+impl ServerNode {
+    /// The node's name, which is also its host name in the simulated network.
+    pub fn host(&self) -> String {
+        let role = if self.roles.contains(&Role::Broker) { "broker" } else { "controller" };
+        format!("{role}-{}", self.id)
+    }
+
+    /// Its `server.properties`, if every node is at the host and ports that `address` gives for (node, role).
+    pub fn properties(
+        &self,
+        experiment: &Experiment,
+        address: impl Fn(&ServerNode, Role) -> Address,
+    ) -> BTreeMap<String, String> {
+        let at = |node: &ServerNode, role| {
+            let Address { host, port } = address(node, role);
+            format!("{host}:{port}")
+        };
+        let mut properties = ServerConfig::standalone_properties(self.id, &address(self, Role::Broker));
+        let roles = self.roles.iter().map(|role| match role {
+            Role::Broker => ("broker", format!("PLAINTEXT://{}", at(self, Role::Broker))),
+            Role::Controller => ("controller", format!("CONTROLLER://{}", at(self, Role::Controller))),
+        });
+        let (roles, listeners): (Vec<&str>, Vec<String>) = roles.unzip();
+        let voters = experiment.cluster.nodes.iter().filter(|node| node.roles.contains(&Role::Controller));
+        let voters: Vec<String> = voters.map(|node| format!("{}@{}", node.id, at(node, Role::Controller))).collect();
+        for (key, value) in [
+            ("process.roles", roles.join(",")),
+            ("listeners", listeners.join(",")),
+            ("controller.quorum.voters", voters.join(",")),
+            // The settings with which experiments are recorded on Apache Kafka.
+            ("group.initial.rebalance.delay.ms", "0".to_string()),
+        ] {
+            properties.insert(key.to_string(), value);
+        }
+        for (key, most) in INTERNAL_TOPIC_KEYS {
+            properties.insert(key.to_string(), experiment.brokers().count().clamp(1, most).to_string());
+        }
+        properties.extend(self.config.clone());
+        properties
+    }
+}
+
+pub(crate) fn simulated_address(node: &ServerNode, role: Role) -> Address {
+    let port = if role == Role::Broker { BROKER_PORT } else { CONTROLLER_PORT };
+    Address { host: node.host(), port }
+}
+
+impl Experiment {
+    /// The nodes that have the broker role.
+    pub(crate) fn brokers(&self) -> impl Iterator<Item = &ServerNode> {
+        self.cluster.nodes.iter().filter(|node| node.roles.contains(&Role::Broker))
+    }
+
+    /// `bootstrap.servers` in the simulated network.
+    pub(crate) fn simulated_bootstrap(&self) -> String {
+        let brokers: Vec<String> = self.brokers().map(|node| format!("{}:{BROKER_PORT}", node.host())).collect();
+        brokers.join(",")
+    }
+
+    /// Validates the configuration of every node and client.
+    pub(crate) fn validate_configs(&self) -> Result<(), InvalidConfig> {
+        self.cluster.nodes.iter().try_for_each(|node| self.simulated_server(node).map(drop))?;
+        self.clients.iter().try_for_each(|client| self.simulated_client_config(client).map(drop))
+    }
+
+    pub(super) fn simulated_server_config(&self, node: &ServerNode) -> Result<ServerConfig, config::ConfigError> {
+        let mut config = ServerConfig::from_properties(&node.properties(self, simulated_address))?;
+        config.features = self.cluster.features.clone();
+        config.rules = self.cluster.rules_off.iter().fold(config.rules, |rules, rule| rules.without(*rule));
+        Ok(config)
+    }
+
+    /// The node with an empty disk.
+    pub(crate) fn simulated_server(&self, node: &ServerNode) -> Result<Server<MemoryDisk>, InvalidConfig> {
+        let config = self.simulated_server_config(node).map_err(|error| InvalidConfig::of_node(node, &error))?;
+        Ok(Server::new(config, MemoryDisk::new(), 0))
+    }
+
+    pub(crate) fn simulated_client_config(&self, client: &super::Client) -> Result<ClientConfig, InvalidConfig> {
+        ClientConfig::read(self, client, &self.simulated_bootstrap())
+            .map_err(|error| InvalidConfig::of_client(client, &error))
+    }
+}
+
+/// A key of a share consumer that is a setting of its group, and a message that says where to set it.
+pub(super) fn misplaced_group_key(client: &super::Client) -> Option<(&str, Message)> {
+    let mut given = client.config.iter().filter(|_| client.kind == ClientKind::ShareConsumer);
+    given.find_map(|(key, value)| {
+        let of_group = GROUP_KEYS.find(&format!("share.{}", key.trim_start_matches("share.")))?.name;
+        let group = client.config.get("group.id").map_or("GROUP", String::as_str);
+        let statement = format!("alter_config(group {group}, {of_group}={value})");
+        Some((key.as_str(), message!("file-group-key-on-share-consumer", key, statement)))
+    })
+}
+
+impl ClientConfig {
+    pub fn read(experiment: &Experiment, client: &super::Client, bootstrap: &str) -> Result<ClientConfig, ConfigError> {
+        let mut given = client.config.clone();
+        given.insert("bootstrap.servers".to_string(), bootstrap.to_string());
+        let program = experiment.program_of(&client.name);
+        Ok(match client.kind {
+            ClientKind::Producer => {
+                let plugins = program.map(Program::producer_plugins).unwrap_or_default();
+                match ProducerConfig::parse(&given) {
+                    Ok(config) if !given.contains_key("transactional.id") => ClientConfig::Producer(config, plugins),
+                    _ => ClientConfig::ExtendedProducer(ProducerSettings::parse(&given)?, plugins),
+                }
+            }
+            ClientKind::Consumer => {
+                let plugins = program.map(Program::consumer_plugins).unwrap_or_default();
+                match ConsumerConfig::parse(&given) {
+                    Ok(config) if !given.contains_key("group.id") => ClientConfig::Consumer(config, plugins),
+                    _ => ClientConfig::ExtendedConsumer(ConsumerSettings::parse(&given)?, plugins),
+                }
+            }
+            ClientKind::ShareConsumer => ClientConfig::ShareConsumer(ShareConsumerSettings::parse(&given)?),
+            ClientKind::Admin => {
+                // With Kafka's default of 30 s, a request to a paused node would stall the program that long.
+                given.entry("request.timeout.ms".to_string()).or_insert_with(|| "2000".to_string());
+                ClientConfig::Admin(AdminConfig::parse(&given)?)
+            }
+            ClientKind::Raw => ClientConfig::Raw(AdminConfig::parse(&given)?),
+        })
+    }
+
+    pub fn make(&self, name: &str, seed: u64) -> Client {
+        match self {
+            ClientConfig::Producer(config, plugins) => {
+                Client::producer_with(name, config.clone(), plugins.clone(), seed)
+            }
+            ClientConfig::Consumer(config, plugins) => {
+                Client::consumer_with(name, config.clone(), plugins.clone(), seed)
+            }
+            ClientConfig::ExtendedProducer(settings, plugins) => {
+                Client::producer_from(name, settings.clone(), plugins.clone(), seed)
+            }
+            ClientConfig::ExtendedConsumer(settings, plugins) => {
+                Client::consumer_from(name, settings.clone(), plugins.clone(), seed)
+            }
+            ClientConfig::ShareConsumer(settings) => Client::share_consumer(name, settings.clone(), seed),
+            ClientConfig::Admin(config) => Client::admin(name, config.clone(), seed),
+            ClientConfig::Raw(config) => Client::raw(name, config.clone()),
+        }
+    }
+}

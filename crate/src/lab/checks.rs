@@ -1,0 +1,340 @@
+//! Whether a control applies to the run as it is now, and the limits that keep a scenario small enough for a page.
+
+use super::added_clients::ACKNOWLEDGEMENT_MODE;
+use super::scenario::{Scenario, Setting};
+use crate::config::{BROKER_KEYS, BrokerConfigs, ConfigError, check_broker_change, check_topic_configs};
+use crate::console::{Check, Console};
+use crate::controller::check_topic_name;
+use crate::experiment::{ADMIN, Acknowledgement, Client, ClientKind, Control, ServerNode, Target, TransactionControl};
+use crate::message::{Argument, Message, message};
+use crate::ordered::BTreeMap;
+
+const NODES_MAX: usize = 9;
+const CLIENTS_MAX: usize = 32;
+/// Of all user topics together.
+const PARTITIONS_MAX: i64 = 200;
+/// Of all streams together.
+const RECORDS_PER_SECOND_MAX: u64 = 1_000;
+/// Of a key, a value or a command line.
+const TEXT_BYTES_MAX: usize = 10_000;
+const NAME_CHARS_MAX: usize = 64;
+/// Of the keys of one configuration, and of the topics of one subscription.
+const ENTRIES_MAX: usize = 50;
+const PROCESSING_MS_MAX: u32 = 3_600_000;
+
+/// Keys that name a node or its files. The simulator sets them.
+pub(crate) const FIXED_NODE_KEYS: [&str; 11] = [
+    "advertised.listeners",
+    "broker.id",
+    "controller.listener.names",
+    "controller.quorum.bootstrap.servers",
+    "controller.quorum.voters",
+    "listeners",
+    "log.dir",
+    "log.dirs",
+    "metadata.log.dir",
+    "node.id",
+    "process.roles",
+];
+
+/// Keys with which a broker creates partitions by itself.
+const PARTITION_COUNT_KEYS: [&str; 4] = [
+    "num.partitions",
+    "share.coordinator.state.topic.num.partitions",
+    "offsets.topic.num.partitions",
+    "transaction.state.log.num.partitions",
+];
+
+fn ensure(holds: bool, message: impl FnOnce() -> Message) -> Check {
+    if holds { Ok(()) } else { Err(message()) }
+}
+
+fn check_key_and_value(key: &str, value: &str) -> Check {
+    ensure(key.len() <= TEXT_BYTES_MAX, || message!("control-key-limit", bytes = key.len(), max = TEXT_BYTES_MAX))?;
+    ensure(value.len() <= TEXT_BYTES_MAX, || message!("control-value-limit", bytes = value.len(), max = TEXT_BYTES_MAX))
+}
+
+fn check_line(console: &Console, terminal: usize, line: &str) -> Check {
+    let bytes = console.continued_command(terminal)?.len() + line.len();
+    ensure(bytes <= TEXT_BYTES_MAX, || message!("control-line-limit", bytes, max = TEXT_BYTES_MAX))
+}
+
+fn is_valid_name(name: &str) -> bool {
+    name.trim() == name && !name.contains(char::is_control) && (1..=NAME_CHARS_MAX).contains(&name.chars().count())
+}
+
+fn check_entries(config: &BTreeMap<String, String>) -> Check {
+    ensure(config.len() <= ENTRIES_MAX, || message!("control-config-limit", max = ENTRIES_MAX))?;
+    config.iter().try_for_each(|(key, value)| check_key_and_value(key, value))
+}
+
+fn check_processing_time(ms: u32) -> Check {
+    ensure(ms <= PROCESSING_MS_MAX, || message!("control-processing-limit", max = PROCESSING_MS_MAX))
+}
+
+/// The program of an added share consumer works in only one mode.
+fn check_keeps_mode(key: &str) -> Check {
+    ensure(key != ACKNOWLEDGEMENT_MODE, || message!("control-acknowledgement-mode", key))
+}
+
+fn check_client_key(key: &str) -> Check {
+    ensure(key != "bootstrap.servers", || message!("control-fixed-key", key))
+}
+
+/// Refuses a node's setting that would create more partitions than a page can simulate.
+pub(crate) fn check_partition_count(key: &str, value: &str) -> Check {
+    let is_too_many = value.trim().parse().is_ok_and(|count: i64| count > PARTITIONS_MAX);
+    ensure(!(PARTITION_COUNT_KEYS.contains(&key) && is_too_many), || {
+        message!("control-setting-limit", key, max = PARTITIONS_MAX)
+    })
+}
+
+pub(super) struct Checks<'a> {
+    scenario: &'a Scenario,
+}
+
+impl<'a> Checks<'a> {
+    pub fn of(scenario: &'a Scenario) -> Checks<'a> {
+        Checks { scenario }
+    }
+
+    pub fn check_control(&self, control: &Control, console: &Console) -> Check {
+        match control {
+            Control::AddBroker => self.check_new_broker(),
+            Control::CreateTopic { name, partitions, replication_factor, config } => {
+                check_topic_name(name).map_err(Message::verbatim)?;
+                ensure(!name.starts_with("__"), || message!("control-internal-topic"))?;
+                ensure(self.scenario.partition_count(name).is_none(), || {
+                    Message::verbatim(format!("Topic '{name}' already exists."))
+                })?;
+                ensure(*partitions > 0, || message!("control-no-partitions"))?;
+                self.check_more_partitions((*partitions).into())?;
+                let brokers = self.scenario.experiment().brokers().count();
+                ensure(usize::try_from(*replication_factor).is_ok_and(|n| (1..=brokers).contains(&n)), || {
+                    message!("control-replication-factor", brokers)
+                })?;
+                self.check_topic_config(config)
+            }
+            Control::AddPartitions { topic, total } => {
+                let count = self.existing_topic(topic)?;
+                ensure(*total > count, || message!("control-partition-total", topic, count))?;
+                self.check_more_partitions((total - count).into())
+            }
+            Control::AddProducer { name, config } => self.check_new_client(&Client {
+                name: name.clone(),
+                kind: ClientKind::Producer,
+                config: config.clone(),
+            }),
+            Control::AddConsumer { name, topics, group, config } => {
+                self.check_subscription(group, topics)?;
+                self.check_new_client(&Client::group_member(name, group, config))
+            }
+            Control::AddShareConsumer { name, topics, group, acknowledgement, processing_ms, config } => {
+                self.check_subscription(group, topics)?;
+                check_processing_time(*processing_ms).and(check_entries(config))?;
+                config.keys().try_for_each(|key| check_keeps_mode(key))?;
+                self.check_new_client(&Client::share_member(name, group, *acknowledgement, config).0)
+            }
+            Control::Acknowledge { client, acknowledgement } => {
+                self.scenario.client_named(client)?;
+                let both =
+                    [self.scenario.acknowledgement_of(client).unwrap_or(Acknowledgement::Implicit), *acknowledgement];
+                ensure(!both.contains(&Acknowledgement::Implicit), || message!("control-acknowledgement", client))
+            }
+            Control::Client { name, command } => {
+                let client = self.scenario.client_named(name)?;
+                ensure(self.scenario.programs.client_commands(client).contains(command), || {
+                    message!("control-client-not-running", command = command.name(), name)
+                })
+            }
+            Control::Send { client, topic, key, value, partition } => {
+                self.check_can_send(self.scenario.client_named(client)?)?;
+                self.check_used_topics(std::slice::from_ref(topic))?;
+                check_key_and_value(key.as_deref().unwrap_or_default(), value.as_deref().unwrap_or_default())?;
+                let count = self.scenario.partition_count(topic).unwrap_or(1);
+                ensure(partition.is_none_or(|partition| (0..count).contains(&partition)), || {
+                    message!("control-partition-range", topic, last = count - 1)
+                })
+            }
+            Control::Stream { client, topic, per_second, .. } => self.check_stream(client, topic, *per_second),
+            Control::ProcessingTime { client, ms } => {
+                let handles = self.scenario.programs.processing_time(self.scenario.client_named(client)?).is_some();
+                ensure(handles, || message!("control-no-processing", client))?;
+                check_processing_time(*ms)
+            }
+            Control::Transaction { client, command } => {
+                self.check_transaction(self.scenario.client_named(client)?, *command)
+            }
+            Control::Node { node, command } => self.scenario.cluster.check_node_command(*node, *command),
+            Control::Configure { target, key, value } => {
+                check_key_and_value(key, value)?;
+                self.check_setting(target, key, value)
+            }
+            Control::Console { terminal, line } => check_line(console, *terminal, line),
+            Control::Signal { terminal, .. } => check_line(console, *terminal, ""),
+        }
+    }
+
+    // --- nodes ---
+
+    pub fn check_new_broker(&self) -> Check {
+        ensure(self.scenario.cluster.servers().len() < NODES_MAX, || message!("control-node-limit", max = NODES_MAX))?;
+        let node = self.scenario.next_broker()?;
+        ensure(self.scenario.cluster.world.find(&node.host()).is_none(), || {
+            message!("control-name-taken", name = node.host())
+        })?;
+        self.check_node(&node)
+    }
+
+    fn check_node(&self, node: &ServerNode) -> Check {
+        self.scenario.experiment().simulated_server(node).map(|_| ()).map_err(|error| error.why)
+    }
+
+    // --- topics ---
+
+    /// Its number of partitions.
+    fn existing_topic(&self, name: &str) -> Check<i32> {
+        self.scenario.partition_count(name).ok_or_else(|| {
+            let topics = self.scenario.topics();
+            message!("no-such-topic", name).suggesting(name, topics.iter().map(|topic| topic.name.as_str()))
+        })
+    }
+
+    pub fn check_more_partitions(&self, more: i64) -> Check {
+        let existing: i64 = self.scenario.topics().iter().map(|topic| i64::from(topic.partitions)).sum();
+        ensure(more == 0 || existing.saturating_add(more) <= PARTITIONS_MAX, || {
+            message!("control-partition-limit", max = PARTITIONS_MAX, existing)
+        })
+    }
+
+    /// A client may name topics that do not exist: a broker creates them, if its settings allow it.
+    fn check_used_topics(&self, topics: &[String]) -> Check {
+        topics.iter().try_for_each(|topic| check_topic_name(topic)).map_err(Message::verbatim)?;
+        let new = topics.iter().filter(|topic| self.scenario.partition_count(topic).is_none()).count() as i64;
+        let defaults =
+            self.scenario.experiment().brokers().filter_map(|node| node.config.get("num.partitions")?.parse().ok());
+        self.check_more_partitions(new * defaults.max().unwrap_or(1_i64))
+    }
+
+    fn check_topic_config(&self, config: &BTreeMap<String, String>) -> Check {
+        check_entries(config)?;
+        self.with_broker_configs(|broker| check_topic_configs(config, broker))
+    }
+
+    fn with_broker_configs(&self, check: impl FnOnce(BrokerConfigs<'_>) -> Result<(), ConfigError>) -> Check {
+        let Some(server) = self.scenario.cluster.server_machines().next() else { return Ok(()) };
+        check(BrokerConfigs { node: None, cluster: None, server: server.config() }).map_err(|error| error.to_message())
+    }
+
+    // --- clients ---
+
+    fn check_subscription(&self, group: &str, topics: &[String]) -> Check {
+        ensure(is_valid_name(group), || message!("control-group-name", max = NAME_CHARS_MAX))?;
+        ensure((1..=ENTRIES_MAX).contains(&topics.len()), || {
+            message!("control-subscription-limit", max = ENTRIES_MAX)
+        })?;
+        self.check_used_topics(topics)
+    }
+
+    fn check_new_client(&self, client: &Client) -> Check {
+        let name = &client.name;
+        ensure(is_valid_name(name), || message!("control-client-name", max = NAME_CHARS_MAX))?;
+        ensure(self.scenario.cluster.clients().len() < CLIENTS_MAX, || {
+            message!("control-client-limit", max = CLIENTS_MAX)
+        })?;
+        // Nodes and terminals have these names, as hosts or as lanes.
+        let number = ["broker-", "controller-", "terminal-"].iter().find_map(|prefix| name.strip_prefix(prefix));
+        let is_reserved = name == ADMIN || number.unwrap_or(name).parse::<u32>().is_ok();
+        ensure(!is_reserved, || message!("control-name-reserved", name))?;
+        ensure(self.scenario.cluster.world.find(name).is_none(), || message!("file-duplicate-client", name))?;
+        check_entries(&client.config)?;
+        client.config.keys().try_for_each(|key| check_client_key(key))?;
+        self.scenario.experiment().simulated_client_config(client).map(|_| ()).map_err(|error| error.why)
+    }
+
+    /// The name of a producer that is open.
+    fn open_producer(&self, client: usize) -> Check<&str> {
+        let Client { name, kind, .. } =
+            self.scenario.experiment().clients.get(client).ok_or_else(|| message!("control-unknown-client"))?;
+        ensure(*kind == ClientKind::Producer, || message!("control-not-producer", name))?;
+        ensure(self.scenario.programs.is_open(client), || message!("control-restart-first", name))?;
+        Ok(name)
+    }
+
+    pub fn check_can_send(&self, client: usize) -> Check {
+        let name = self.open_producer(client)?;
+        ensure(
+            !self.scenario.programs.is_transactional(client) || self.scenario.programs.is_in_transaction(client),
+            || message!("control-begin-first", name),
+        )
+    }
+
+    fn check_stream(&self, name: &str, topic: &String, per_second: u32) -> Check {
+        let client = self.scenario.client_named(name)?;
+        if per_second == 0 {
+            return ensure(self.scenario.programs.stream_of(client).is_some(), || message!("control-no-stream", name));
+        }
+        self.open_producer(client)?;
+        self.check_used_topics(std::slice::from_ref(topic))?;
+        let others = (0..self.scenario.cluster.clients().len()).filter(|other| *other != client);
+        let others: u64 =
+            others.filter_map(|other| Some(u64::from(self.scenario.programs.stream_of(other)?.per_second))).sum();
+        ensure(others + u64::from(per_second) <= RECORDS_PER_SECOND_MAX, || {
+            message!("control-stream-limit", max = RECORDS_PER_SECOND_MAX)
+        })
+    }
+
+    pub fn check_transaction(&self, client: usize, command: TransactionControl) -> Check {
+        let name = self.open_producer(client)?;
+        ensure(self.scenario.programs.is_transactional(client), || message!("control-not-transactional", name))?;
+        ensure(!self.scenario.programs.is_scripted(client), || message!("control-scripted-transactions", name))?;
+        match (command, self.scenario.programs.is_in_transaction(client)) {
+            (TransactionControl::Begin, true) => Err(message!("control-open-transaction", name)),
+            (TransactionControl::Commit | TransactionControl::Abort, false) => {
+                Err(message!("control-no-transaction", name))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    // --- settings ---
+
+    fn check_setting(&self, target: &Target, key: &str, value: &str) -> Check {
+        let change = BTreeMap::from([(key.to_owned(), value.to_owned())]);
+        match target {
+            Target::Client { name } => {
+                self.scenario.client_named(name)?;
+                check_client_key(key)?;
+                self.scenario.acknowledgement_of(name).map_or(Ok(()), |_| check_keeps_mode(key))?;
+                let setting = Setting { client: name.clone(), key: key.to_owned(), value: value.to_owned() };
+                self.scenario.config_with(&setting).map(|_| ()).map_err(|error| error.why)
+            }
+            Target::Topic { name } => self.existing_topic(name).and_then(|_| self.check_topic_config(&change)),
+            Target::Brokers | Target::Node { .. } => {
+                ensure(!FIXED_NODE_KEYS.contains(&key), || message!("control-fixed-key", key))?;
+                check_partition_count(key, value)?;
+                if let Target::Node { id } = target {
+                    ensure(self.scenario.cluster.servers().contains_key(id), || message!("no-such-node", id))?;
+                }
+                if BROKER_KEYS.find(key).is_none() {
+                    let unknown = message!("control-no-broker-key", key);
+                    return Err(match BROKER_KEYS.nearest(key) {
+                        Some(nearest) => message!("did-you-mean", message = unknown, nearest),
+                        None => unknown,
+                    });
+                }
+                if self.scenario.dynamic_resource(target, key).is_some() {
+                    let is_per_broker = *target != Target::Brokers;
+                    return self.with_broker_configs(|current| check_broker_change(&change, is_per_broker, current));
+                }
+                let mut nodes =
+                    self.scenario.experiment().cluster.nodes.iter().filter(|node| target.includes_node(node.id));
+                nodes.try_for_each(|node| {
+                    let mut node = node.clone();
+                    node.config.extend(change.clone());
+                    self.check_node(&node)
+                })
+            }
+        }
+    }
+}

@@ -1,0 +1,220 @@
+//! Executes the reader's controls: turns each into faults, calls of clients, or new processes.
+
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+
+use super::added_clients::{commits_manually, consumer_program, consumer_source, is_unedited};
+use super::checks::Checks;
+use super::cluster::Cluster;
+use super::scenario::{Scenario, Setting};
+use crate::console::{Check, Console};
+use crate::experiment::{ADMIN, Acknowledgement, CONTROL_TOKEN, Client, ClientKind, Control, Stream, Target};
+use crate::node::{AdminCommand, Command, ConfigResource, Duration, EventId, Instant, NewTopic, ProducerRecord};
+use crate::ordered::BTreeMap;
+use crate::runner::Order;
+use crate::script::program::Program;
+
+impl Target {
+    pub(crate) fn includes_node(&self, node: i32) -> bool {
+        *self == Target::Brokers || *self == Target::Node { id: node }
+    }
+}
+
+/// Each control takes effect in an event of its own.
+#[derive(Clone, Default)]
+pub(super) struct Controls {
+    /// Those whose wake-ups wait in the world's queue, oldest first.
+    queued: VecDeque<Control>,
+    executed: usize,
+}
+
+impl Controls {
+    pub fn has_executed_any(&self) -> bool {
+        self.executed > 0
+    }
+
+    pub fn queue(&mut self, cluster: &mut Cluster, at: Instant, control: Control) {
+        self.queued.push_back(control);
+        cluster.world.wake(at, CONTROL_TOKEN, None);
+    }
+
+    /// Executes the oldest queued control. Events of the same instant may have come first, so it is checked again.
+    pub fn execute_next(
+        &mut self,
+        scenario: &mut Scenario,
+        console: &mut Console,
+        event: EventId,
+        orders: &mut Vec<Order>,
+    ) {
+        let Some(control) = self.queued.pop_front() else { return };
+        let action = self.executed;
+        self.executed += 1;
+        let checked = Checks::of(scenario).check_control(&control, console);
+        let mut execution = Execution { scenario, console, action, event, orders };
+        if let Err(message) = checked.and_then(|()| execution.carry_out(control)) {
+            scenario.programs.fail_action(action, message);
+        }
+        scenario.programs.tick(scenario.cluster.world.now(), orders);
+    }
+}
+
+/// A control that is being executed.
+struct Execution<'a> {
+    scenario: &'a mut Scenario,
+    console: &'a mut Console,
+    /// Its number among the run's controls.
+    action: usize,
+    event: EventId,
+    orders: &'a mut Vec<Order>,
+}
+
+impl Execution<'_> {
+    fn carry_out(&mut self, control: Control) -> Check {
+        let action = self.action;
+        match control {
+            Control::AddBroker => _ = self.scenario.start_next_broker(self.event)?,
+            Control::CreateTopic { name, partitions, replication_factor, config } => {
+                self.focus_on(&name);
+                let configs = config.into_iter().collect();
+                let topic = NewTopic { name, partitions, replication_factor, assignment: Vec::new(), configs };
+                self.administer(AdminCommand::CreateTopics { topics: vec![topic] })?;
+            }
+            Control::AddPartitions { topic, total } => {
+                self.administer(AdminCommand::CreatePartitions { topic, total })?;
+            }
+            Control::AddProducer { name, config } => {
+                self.add_client(Client { name, kind: ClientKind::Producer, config }, None)?;
+            }
+            Control::AddConsumer { name, topics, group, config } => {
+                topics.iter().for_each(|topic| self.focus_on(topic));
+                let program =
+                    consumer_program(&name, ClientKind::Consumer, &topics, &consumer_source(&topics, &config))?;
+                self.add_client(Client::group_member(&name, &group, &config), Some(program))?;
+            }
+            Control::AddShareConsumer { name, topics, group, acknowledgement, processing_ms, config } => {
+                topics.iter().for_each(|topic| self.focus_on(topic));
+                let (client, of_group) = Client::share_member(&name, &group, acknowledgement, &config);
+                // One request for each, so that a refused value does not undo the others.
+                for (key, value) in of_group {
+                    let (resource, changes) = (ConfigResource::Group(group.clone()), vec![(key, Some(value))]);
+                    self.administer(AdminCommand::AlterConfigs { resource, changes })?;
+                }
+                let program = consumer_program(&name, client.kind, &topics, &acknowledgement.source(&topics))?;
+                self.add_client(client, Some(program))?;
+                self.carry_out(Control::ProcessingTime { client: name, ms: processing_ms })?;
+            }
+            Control::Acknowledge { client, acknowledgement } => self.set_acknowledgement(&client, acknowledgement)?,
+            Control::Client { name, command } => {
+                self.scenario.programs.command_client(self.scenario.client_named(&name)?, action, command, self.orders);
+            }
+            Control::Send { client, topic, key, value, partition } => {
+                self.focus_on(&topic);
+                let (key, value) = (key.map(Bytes::from), value.map(Bytes::from));
+                let record = ProducerRecord { topic, partition, key, value, ..ProducerRecord::default() };
+                self.scenario.programs.enqueue(self.scenario.client_named(&client)?, action, Command::Send(record));
+            }
+            Control::Stream { client, topic, per_second, keys } => {
+                if per_second > 0 {
+                    self.focus_on(&topic);
+                }
+                let (now, client) = (self.scenario.cluster.world.now(), self.scenario.client_named(&client)?);
+                self.scenario.programs.set_stream(now, client, action, Stream { topic, per_second, keys });
+            }
+            Control::ProcessingTime { client, ms } => {
+                self.scenario
+                    .programs
+                    .set_processing_time(self.scenario.client_named(&client)?, Duration::from_ms(ms.into()));
+            }
+            Control::Transaction { client, command } => {
+                self.scenario.programs.transact(self.scenario.client_named(&client)?, action, command);
+            }
+            Control::Node { node, command } => self.scenario.cluster.command_node(node, command, self.event),
+            Control::Configure { target, key, value } => self.configure(target, key, value)?,
+            Control::Console { terminal, line } => self.console.enter_line(self.scenario, terminal, line, self.event),
+            Control::Signal { terminal, signal } => self.console.signal(self.scenario, terminal, signal, self.event),
+        }
+        Ok(())
+    }
+
+    /// Makes the views show a topic. An empty focus already includes every topic.
+    fn focus_on(&mut self, topic: &str) {
+        let focus = &self.scenario.experiment().focus.topics;
+        if !focus.is_empty() && !focus.iter().any(|known| known == topic) {
+            self.scenario.programs.experiment_mut().focus.topics.push(topic.to_owned());
+        }
+    }
+
+    // --- clients ---
+
+    fn add_client(&mut self, client: Client, program: Option<Program>) -> Check {
+        self.scenario.cluster.add_client(self.scenario.programs.experiment(), &client, self.event)?;
+        let experiment = self.scenario.programs.experiment_mut();
+        experiment.clients.push(client);
+        experiment.programs.extend(program);
+        self.scenario.programs.start_new_client(self.action, self.orders);
+        Ok(())
+    }
+
+    /// The new program has the same steps, so it continues where the old one was.
+    fn set_acknowledgement(&mut self, name: &str, acknowledgement: Acknowledgement) -> Check {
+        for program in
+            self.scenario.programs.experiment_mut().programs.iter_mut().filter(|program| program.client == name)
+        {
+            let topics = program.topics();
+            *program = consumer_program(name, ClientKind::ShareConsumer, &topics, &acknowledgement.source(&topics))?;
+        }
+        Ok(())
+    }
+
+    /// Makes a request through the admin client of the warm-up, which is added if the experiment has none.
+    fn administer(&mut self, command: AdminCommand) -> Check {
+        let known = self.scenario.experiment().clients.iter().position(|client| client.name == ADMIN);
+        let admin = known.unwrap_or(self.scenario.cluster.clients().len());
+        if known.is_none() {
+            let client = Client { name: ADMIN.to_owned(), kind: ClientKind::Admin, config: BTreeMap::new() };
+            self.add_client(client, None)?;
+        }
+        self.scenario.programs.enqueue(admin, self.action, Command::Admin(command));
+        Ok(())
+    }
+
+    // --- settings ---
+
+    fn configure(&mut self, target: Target, key: String, value: String) -> Check {
+        if let Some(resource) = self.scenario.dynamic_resource(&target, &key) {
+            return self.administer(AdminCommand::AlterConfigs { resource, changes: vec![(key, Some(value))] });
+        }
+        if let Target::Client { name } = target {
+            return self.configure_client(Setting { client: name, key, value });
+        }
+        for node in &mut self.scenario.programs.experiment_mut().cluster.nodes {
+            if target.includes_node(node.id) {
+                node.config.insert(key.clone(), value.clone());
+                self.scenario.cluster.mark_reconfigured(node.id);
+            }
+        }
+        Ok(())
+    }
+
+    fn configure_client(&mut self, setting: Setting) -> Check {
+        let (index, experiment) = (self.scenario.client_named(&setting.client)?, self.scenario.experiment().clone());
+        let Some(client) = experiment.clients.get(index) else { return Ok(()) };
+        let before = self.scenario.config_of(client);
+        self.scenario.set(self.scenario.cluster.world.now(), &setting, Some(self.event));
+        // The standard consumer program follows enable.auto.commit.
+        let Some(at) = experiment.programs.iter().position(|program| program.client == client.name) else {
+            return Ok(());
+        };
+        let (program, config) = (&experiment.programs[at], self.scenario.config_of(client));
+        let topics = program.topics();
+        if commits_manually(&before) != commits_manually(&config)
+            && is_unedited(program, &consumer_source(&topics, &before))
+        {
+            self.scenario.programs.experiment_mut().programs[at] =
+                consumer_program(&client.name, ClientKind::Consumer, &topics, &consumer_source(&topics, &config))?;
+            self.scenario.programs.program_replaced(index);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,152 @@
+//! A lab that a host drives, and its replay: both apply the same inputs at the same positions.
+
+use super::Member;
+use super::cluster::Cluster;
+use super::controls::Controls;
+use super::scenario::Scenario;
+use crate::gateway::{Cursor, EntryKind, GATEWAY_LISTENER, Gateway, HostInput, SharedJournal};
+use crate::node::{Address, CallId, Command, Duration, Instant};
+use crate::ordered::BTreeMap;
+use crate::sim::{Change, Fault, ProcessId, ProcessSpec, Stepped, Trace};
+
+#[derive(Clone, Default)]
+pub(super) struct HostInputs {
+    advertised: BTreeMap<i32, Address>,
+    /// The host's own.
+    clients: Vec<ProcessId>,
+    /// Only in a replay.
+    cursor: Option<Box<Cursor>>,
+    has_diverged: bool,
+}
+
+impl HostInputs {
+    pub fn new(journal: Option<(SharedJournal, usize)>) -> HostInputs {
+        let cursor = journal.map(|(journal, position)| Box::new(Cursor::new(journal, position)));
+        HostInputs { cursor, ..HostInputs::default() }
+    }
+
+    pub fn has_diverged(&self) -> bool {
+        self.has_diverged
+    }
+
+    pub fn client_of(&self, process: ProcessId) -> Option<usize> {
+        self.clients.iter().position(|client| *client == process)
+    }
+
+    /// The world's next event. A replay goes no further than its journal.
+    pub fn step_world(
+        &mut self,
+        scenario: &mut Scenario,
+        controls: &mut Controls,
+        limit: Instant,
+        trace: &mut dyn Trace,
+    ) -> Option<Stepped> {
+        loop {
+            let cluster = &mut scenario.cluster;
+            let Some(cursor) = &mut self.cursor else {
+                return cluster.world.step_until(limit, trace);
+            };
+            let executed = cursor.peek().filter(|_| !self.has_diverged)?.executed;
+            let stepped = cluster.world.step_within(limit, executed, trace);
+            if stepped.is_some() || cluster.world.executed() < executed {
+                return stepped;
+            }
+            let entry = cursor.take()?;
+            match entry.kind {
+                EntryKind::Input(input) => _ = self.apply(scenario, controls, entry.at, input),
+                EntryKind::Status { trace_hash, .. } => {
+                    self.has_diverged = trace_hash != cluster.world.trace_hash().value()
+                }
+            }
+        }
+    }
+
+    /// The host has checked the input.
+    pub fn apply(
+        &mut self,
+        scenario: &mut Scenario,
+        controls: &mut Controls,
+        at: Instant,
+        input: HostInput,
+    ) -> Option<()> {
+        let cluster = &mut scenario.cluster;
+        let next_process = ProcessId(cluster.world.process_ids().count() as u32);
+        match input {
+            HostInput::StartTime(epoch_ms) => cluster.world.set_epoch_ms(epoch_ms),
+            HostInput::Wake(call) => cluster.world.wake(at, call.0.wrapping_add(1), None),
+            HostInput::AddClient(process, client) => {
+                let member = Member::for_client(scenario.programs.experiment(), &client).ok()?;
+                if process == next_process {
+                    self.clients.push(process);
+                    // The name selects the client's random seeds, so it does not depend on other processes.
+                    let name = format!("client-{}", cluster.servers().len() + self.clients.len());
+                    cluster.add_process(ProcessSpec::named(&name), member, None);
+                } else {
+                    cluster.world.replace_machine(process, member);
+                }
+                cluster.world.fault(at, Fault::Start { process, boot: Duration::ZERO }, None);
+            }
+            HostInput::RemoveClient(process) => cluster.world.fault(at, Fault::Kill(process), None),
+            HostInput::Call(process, call, command) => submit_call(cluster, at, process, call, command),
+            HostInput::Control(json) => controls.queue(cluster, at, serde_json::from_str(&json).ok()?),
+            HostInput::Advertise(addresses) => {
+                self.advertised = addresses;
+                cluster.servers().clone().into_values().for_each(|process| self.advertise_at(cluster, process));
+            }
+            HostInput::AddGateway(client_id) => {
+                let member = Member::gateway(Gateway::new(client_id, self.cursor.is_none()));
+                let spec =
+                    ProcessSpec { name: format!("gateway-{}", next_process.0), ..ProcessSpec::named("127.0.0.1") };
+                let process = cluster.add_process(spec, member, None);
+                cluster.world.fault(at, Fault::Start { process, boot: Duration::ZERO }, None);
+            }
+            HostInput::Reset(process, socket) => {
+                let (conn, _) = cluster.gateway_mut(process)?.connection(socket)?;
+                cluster.world.reset_connection(conn);
+            }
+            HostInput::Socket(process, socket, input) => {
+                update_topic_names(cluster, process);
+                cluster.gateway_mut(process)?.push(socket, input);
+                submit_call(cluster, at, process, CallId::NONE, Command::Flush);
+            }
+        }
+        Some(())
+    }
+
+    fn advertise_at(&self, cluster: &mut Cluster, process: ProcessId) {
+        if let Some(Member::Server(server)) = cluster.world.machine_mut(process) {
+            server.set_forwarded_addresses(GATEWAY_LISTENER, &self.advertised);
+        }
+    }
+
+    pub fn follow_gateways(&self, cluster: &mut Cluster, stepped: &Stepped) {
+        if let Some(Change::Serving(process)) = stepped.change {
+            self.advertise_at(cluster, process);
+        }
+        for (process, ..) in &stepped.replies {
+            for request in cluster.gateway_mut(*process).map(Gateway::take_faults).unwrap_or_default() {
+                cluster.inject(Fault::Frame { write: request.write, action: request.action.kind }, stepped.event);
+                if !request.action.failing.is_empty()
+                    && let Some((broker, conn)) = cluster.world.peer(request.conn)
+                    && let Some(Member::Server(server)) = cluster.world.machine_mut(broker)
+                    && let Some(connections) = server.broker_connections()
+                {
+                    connections.limit_injected_error(conn, request.correlation_id, request.action.failing);
+                }
+            }
+        }
+    }
+}
+
+fn submit_call(cluster: &mut Cluster, at: Instant, process: ProcessId, call: CallId, command: Command) {
+    // The limit is a dynamic setting, and any call may lead to an append.
+    cluster.apply_memory_limits();
+    // A process that was just added starts first.
+    cluster.world.command(at + Duration::from_us(1), process, call, command, None);
+}
+
+fn update_topic_names(cluster: &mut Cluster, gateway: ProcessId) -> Option<()> {
+    let names = cluster.frame_observer(gateway)?.topics.missing(cluster.metadata()?)?;
+    cluster.gateway_mut(gateway)?.observer.as_mut()?.topics.merge(names);
+    Some(())
+}

@@ -1,0 +1,417 @@
+//! Runs an experiment in the simulator, one event at a time.
+//!
+//! The page and `steplog run` both use it, so their traces are equal. [`Lab`] only composes its parts, and passes each
+//! event to them in a fixed order.
+
+mod added_clients;
+mod checks;
+mod cluster;
+mod console_cluster;
+mod controls;
+mod driver;
+mod export;
+mod hosted;
+mod limits;
+mod member;
+mod node_command;
+mod scenario;
+
+use std::sync::Arc;
+
+pub(crate) use self::checks::{FIXED_NODE_KEYS, check_partition_count};
+pub(crate) use self::export::Export;
+pub use self::member::Member;
+pub use self::scenario::{Setting, TopicSummary};
+
+use self::checks::Checks;
+use self::cluster::Cluster;
+use self::controls::Controls;
+use self::driver::Driver;
+use self::hosted::HostInputs;
+use self::scenario::Scenario;
+use crate::console::{Check, Console, Reassignments, TerminalView};
+use crate::experiment::{
+    Acknowledgement, BadConfig, CONTROL_TOKEN, Client, Control, ControlError, Experiment, InvalidConfig, NodeCommand,
+    Ran, Report, RunMode, TransactionControl,
+};
+use crate::gateway::real_client::{FrameObserver, RealClient, shown_client_id};
+use crate::gateway::{Gateway, HostInput, SharedJournal, SocketId};
+use crate::message::{Message, message};
+use crate::metadata::MetadataImage;
+use crate::node::{CallId, Duration, Instant};
+use crate::ordered::BTreeMap;
+use crate::runner::Programs;
+use crate::sim::{self, Change, LinkSpec, ProcessId, ProcessSpec, Replayable, Stepped, Trace, World, WorldSetup};
+
+/// The default time limit of a run.
+pub(crate) const RUN_MAX: Duration = Duration::from_ms(600_000);
+
+/// The time limit of the warm-up.
+pub(crate) const WARM_UP_MAX: Duration = Duration::from_ms(60_000);
+
+/// What a reader can do to a run.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Action {
+    /// Adds a fault to those of the experiment.
+    Fault(sim::Fault),
+    Set(Setting),
+    /// Takes effect in an event of its own. Check it first with [`Lab::check_control`].
+    Control(Control),
+}
+
+/// One run of an experiment in the simulator. A clone is an independent copy of the whole cluster.
+#[derive(Clone)]
+pub struct Lab {
+    seed: u64,
+    scenario: Scenario,
+    driver: Driver,
+    controls: Controls,
+    console: Console,
+    /// Empty unless the scenario is hosted.
+    host: HostInputs,
+}
+
+/// The cluster did not start: what was missing, or which call failed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct WarmUpError(pub String);
+
+impl std::fmt::Display for WarmUpError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{}", message!("warm-up-failed", why = self.0))
+    }
+}
+
+impl std::error::Error for WarmUpError {}
+
+impl Lab {
+    /// A cluster before its first event. `seed` replaces the experiment's own.
+    pub fn new(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<Lab, BadConfig> {
+        Ok(Lab::create(experiment, seed)?)
+    }
+
+    /// As [`Lab::new`], with an error in each language.
+    pub(crate) fn create(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<Lab, InvalidConfig> {
+        let seed = seed.unwrap_or(experiment.seed);
+        let links = &experiment.links;
+        let link = LinkSpec {
+            delay: links.delay,
+            jitter: links.jitter,
+            bytes_per_second: links.bytes_per_second,
+            ..LinkSpec::default()
+        };
+        Lab::with_world(experiment, WorldSetup { link, ..WorldSetup::seeded(seed) }, ProcessSpec::named)
+    }
+
+    /// `server_spec` describes the process with a node's host name.
+    pub(crate) fn with_world(
+        experiment: Arc<Experiment>,
+        setup: WorldSetup,
+        server_spec: fn(&str) -> ProcessSpec,
+    ) -> Result<Lab, InvalidConfig> {
+        let cluster = Cluster::new(&experiment, setup, server_spec)?;
+        let mut scenario = Scenario::new(cluster, Programs::new(experiment));
+        Ok(Lab {
+            seed: setup.seed,
+            driver: Driver::new(&mut scenario),
+            scenario,
+            controls: Controls::default(),
+            console: Console::default(),
+            host: HostInputs::default(),
+        })
+    }
+
+    /// Runs to t = 0, when every node serves, the topics exist and the producers have their metadata.
+    pub fn warm_up(&mut self, trace: &mut dyn Trace) -> Result<(), WarmUpError> {
+        while self.step_warm_up(trace).map_err(|why| WarmUpError(why.to_string()))? {}
+        Ok(())
+    }
+
+    /// Executes one event of the warm-up. Returns false if it was already over. The error is a [`WarmUpError`]'s reason.
+    pub(crate) fn step_warm_up(&mut self, trace: &mut dyn Trace) -> Result<bool, Message> {
+        if self.driver.is_warm() {
+            return Ok(false);
+        }
+        let programs = self.programs();
+        if let Some((failure, what)) = programs.measures().failures.first().zip(programs.failure_messages().first()) {
+            return Err(Message::verbatim(&failure.client).with_detail(what));
+        }
+        if !self.step_until(Instant::ZERO + WARM_UP_MAX, trace) {
+            return Err(self.driver.missing_after(WARM_UP_MAX.as_ms() / 1000));
+        }
+        Ok(true)
+    }
+
+    pub fn experiment(&self) -> &Arc<Experiment> {
+        self.scenario.programs.experiment()
+    }
+
+    pub fn world(&self) -> &World<Member> {
+        &self.scenario.cluster.world
+    }
+
+    pub fn programs(&self) -> &Programs {
+        &self.scenario.programs
+    }
+
+    pub fn seed(&self) -> u64 {
+        self.seed
+    }
+
+    /// Node id → its process.
+    pub fn servers(&self) -> &BTreeMap<i32, ProcessId> {
+        self.scenario.cluster.servers()
+    }
+
+    /// Parallel to [`Experiment::clients`].
+    pub fn clients(&self) -> &[ProcessId] {
+        self.scenario.cluster.clients()
+    }
+
+    /// t = 0; `None` during the warm-up.
+    pub fn begun(&self) -> Option<Instant> {
+        self.scenario.programs.begun()
+    }
+
+    /// A client's keys as the experiment and then the reader have set them.
+    pub fn config_of(&self, client: &Client) -> BTreeMap<String, String> {
+        self.scenario.config_of(client)
+    }
+
+    pub fn is_isolated(&self, node: i32) -> bool {
+        self.scenario.cluster.is_isolated(node)
+    }
+
+    pub(crate) fn metadata(&self) -> Option<&MetadataImage> {
+        self.scenario.cluster.metadata()
+    }
+
+    pub(crate) fn topics(&self) -> Vec<TopicSummary> {
+        self.scenario.topics()
+    }
+
+    /// The number of files on all disks, and their bytes.
+    pub(crate) fn disk_usage(&self) -> (usize, u64) {
+        self.scenario.cluster.disk_usage()
+    }
+
+    /// Cluster time since t = 0.
+    pub fn elapsed(&self) -> Duration {
+        self.scenario.elapsed()
+    }
+
+    // --- running ---
+
+    /// Runs until the programs have ended, or for at most `until` of cluster time.
+    pub fn run(&mut self, until: Option<Duration>, trace: &mut dyn Trace) {
+        let limit = self.time_limit(until);
+        while self.step_within_limits(limit, trace) {}
+    }
+
+    /// The instant at which [`Lab::run`] stops.
+    pub(crate) fn time_limit(&self, until: Option<Duration>) -> Instant {
+        self.begun().unwrap_or(self.scenario.cluster.world.now()) + until.unwrap_or(RUN_MAX)
+    }
+
+    /// Executes the next event if it is at or before `limit`, even after the programs have ended.
+    pub(crate) fn step_until(&mut self, limit: Instant, trace: &mut dyn Trace) -> bool {
+        self.next_event(limit, trace).is_some()
+    }
+
+    /// As [`Lab::step_until`], with the event's results.
+    pub(crate) fn next_event(&mut self, limit: Instant, trace: &mut dyn Trace) -> Option<Stepped> {
+        let stepped = self.host.step_world(&mut self.scenario, &mut self.controls, limit, trace)?;
+        self.console.follow(&mut self.scenario, &stepped);
+        if self.is_hosted() {
+            self.host.follow_gateways(&mut self.scenario.cluster, &stepped);
+        }
+        if !stepped.replies.is_empty() && self.may_forget_records() {
+            self.scenario.programs.forget_old_records();
+        }
+        let mut orders = Vec::new();
+        self.driver.on_event(&mut self.scenario, &stepped, &mut orders);
+        if matches!(stepped.change, Some(Change::Woke(CONTROL_TOKEN))) {
+            self.controls.execute_next(&mut self.scenario, &mut self.console, stepped.event, &mut orders);
+        }
+        self.driver.end_event(&mut self.scenario, &stepped, orders);
+        Some(stepped)
+    }
+
+    /// Facts are evaluated when the programs end, and need whole lists. After a reader's control they are not checked.
+    fn may_forget_records(&self) -> bool {
+        let has_open_facts = || !self.experiment().facts.is_empty() && !self.programs().ended();
+        self.controls.has_executed_any() || (self.programs().has_endless_loop() && !has_open_facts())
+    }
+
+    /// Executes the next event, unless the programs have ended or it is after `limit`.
+    pub(crate) fn step_within_limits(&mut self, limit: Instant, trace: &mut dyn Trace) -> bool {
+        if self.programs().ended() || !self.step_until(limit, trace) {
+            return false;
+        }
+        limits::enforce(&mut self.scenario);
+        true
+    }
+
+    /// Stops the run if the events that the caller keeps take too many `bytes`.
+    pub(crate) fn limit_history(&mut self, bytes: usize) {
+        limits::enforce_history(&mut self.scenario.programs, bytes);
+    }
+
+    /// The facts at this point. They are checked only if `judged` is set.
+    pub fn report(&self, place: RunMode, judged: bool) -> Report {
+        let ran = Ran {
+            seed: self.seed,
+            place,
+            trace_hash: self.scenario.cluster.world.trace_hash().value(),
+            elapsed: self.elapsed(),
+            judged,
+        };
+        Report::of(self.experiment(), self.scenario.programs.measures(), ran)
+    }
+
+    // --- controls ---
+
+    /// Whether the control applies now. The cluster may still refuse it later.
+    pub fn check_control(&self, control: &Control) -> Result<(), ControlError> {
+        Ok(Checks::of(&self.scenario).check_control(control, &self.console)?)
+    }
+
+    pub(crate) fn check_setting(&self, setting: &Setting) -> Result<(), InvalidConfig> {
+        self.scenario.config_with(setting).map(|_| ())
+    }
+
+    pub(crate) fn check_node_command(&self, node: i32, command: NodeCommand) -> Check {
+        self.scenario.cluster.check_node_command(node, command)
+    }
+
+    pub(crate) fn check_can_send(&self, client: usize) -> Check {
+        Checks::of(&self.scenario).check_can_send(client)
+    }
+
+    pub(crate) fn check_transaction(&self, client: usize, command: TransactionControl) -> Check {
+        Checks::of(&self.scenario).check_transaction(client, command)
+    }
+
+    pub(crate) fn acknowledgement_of(&self, client: &str) -> Option<Acknowledgement> {
+        self.scenario.acknowledgement_of(client)
+    }
+
+    // --- the console ---
+
+    /// The processes in which the console has run tools.
+    pub fn terminal_processes(&self) -> Vec<ProcessId> {
+        self.console.processes()
+    }
+
+    pub(crate) fn terminal(&self, id: usize) -> TerminalView {
+        self.console.view(&self.scenario, id)
+    }
+
+    pub(crate) fn complete(&self, line: &str) -> Vec<String> {
+        self.console.complete(&self.scenario, line)
+    }
+
+    pub(crate) fn set_console_files(&mut self, files: &BTreeMap<String, String>) {
+        self.console.add_files(files);
+    }
+
+    pub(crate) fn reassignments(&self) -> Reassignments<'_> {
+        Reassignments::new(self.metadata())
+    }
+
+    // --- a host and its real clients ---
+
+    /// Accepts a host's inputs. With a journal, it takes them from there, starting at this byte.
+    pub(crate) fn hosted(mut self, journal: Option<(SharedJournal, usize)>) -> Lab {
+        self.scenario.is_hosted = true;
+        self.host = HostInputs::new(journal);
+        self
+    }
+
+    pub(crate) fn is_hosted(&self) -> bool {
+        self.scenario.is_hosted
+    }
+
+    /// For a host that does not record.
+    pub(crate) fn skip_hashing(&mut self) {
+        self.scenario.cluster.world.skip_hashing();
+    }
+
+    /// Whether a replay has stopped because its trace differs from the host's.
+    pub(crate) fn has_diverged(&self) -> bool {
+        self.host.has_diverged()
+    }
+
+    /// The host has checked the input.
+    pub(crate) fn apply_input(&mut self, at: Instant, input: HostInput) -> Option<()> {
+        self.host.apply(&mut self.scenario, &mut self.controls, at, input)
+    }
+
+    /// The index of one of the host's own clients.
+    pub(crate) fn host_client(&self, process: ProcessId) -> Option<usize> {
+        self.host.client_of(process)
+    }
+
+    pub(crate) fn gateway_mut(&mut self, process: ProcessId) -> Option<&mut Gateway> {
+        self.scenario.cluster.gateway_mut(process)
+    }
+
+    pub(crate) fn frame_observer(&self, process: ProcessId) -> Option<&FrameObserver> {
+        self.scenario.cluster.frame_observer(process)
+    }
+
+    /// The call of the [`HostInput::Wake`] that has this token. A hosted experiment has no faults, which use the same.
+    pub(crate) fn woken_call(&self, token: u64) -> Option<CallId> {
+        token.checked_sub(1).filter(|_| self.is_hosted() && token != CONTROL_TOKEN).map(CallId)
+    }
+
+    pub(crate) fn real_client(&self, process: ProcessId, client: usize) -> Option<&RealClient> {
+        self.frame_observer(process)?.clients().get(client)
+    }
+
+    pub(crate) fn frame_observers(&self) -> impl Iterator<Item = &FrameObserver> {
+        self.world().process_ids().filter_map(|process| self.frame_observer(process))
+    }
+
+    pub(crate) fn has_real_client(&self, client_id: &str) -> bool {
+        let shown = shown_client_id(client_id);
+        self.frame_observers().any(|frames| frames.client_id() == shown)
+    }
+
+    /// The bytes of a socket's responses that the host may not have written yet.
+    pub(crate) fn unread_bytes(&self, gateway: ProcessId, socket: SocketId) -> Option<u64> {
+        let (conn, at_host) = self.world().machine(gateway)?.as_gateway()?.connection(socket)?;
+        Some(at_host + self.world().undelivered_bytes(conn)?)
+    }
+}
+
+impl Replayable for Lab {
+    type Action = Action;
+
+    fn step(&mut self, trace: &mut dyn Trace) -> bool {
+        self.elapsed() < RUN_MAX && self.step_within_limits(Instant(u64::MAX), trace)
+    }
+
+    fn act(&mut self, at: Instant, action: &Action) {
+        match action {
+            Action::Fault(fault) => self.scenario.cluster.world.fault(at, *fault, None),
+            Action::Set(setting) => self.scenario.set(at, setting, None),
+            Action::Control(control) => self.controls.queue(&mut self.scenario.cluster, at, control.clone()),
+        }
+    }
+
+    fn next_ordinal(&self) -> u64 {
+        self.scenario.cluster.world.next_ordinal()
+    }
+
+    fn now(&self) -> Instant {
+        self.scenario.cluster.world.now()
+    }
+
+    fn state_hash(&self) -> u64 {
+        self.scenario.cluster.world.state_hash()
+    }
+
+    fn set_branch(&mut self, branch: u32) {
+        self.scenario.cluster.world.set_branch(branch);
+    }
+}

@@ -1,0 +1,87 @@
+//! The database that all programs share. Committed rows are in [`crate::script::Measures::tables`].
+
+use super::limits::ITEM_BYTES;
+use super::recorder::Recorder;
+use crate::message::{Message, message};
+use crate::script::program::Insert;
+
+/// One change to a table.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct DatabaseWrite {
+    pub table: String,
+    pub key: String,
+    /// `None` deletes the key.
+    pub value: Option<String>,
+    pub on_conflict: Insert,
+}
+
+/// A process's connection. Dropping it rolls its transaction back.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Connection {
+    transaction: Option<Vec<DatabaseWrite>>,
+}
+
+impl Connection {
+    pub fn uncommitted_writes(&self) -> &[DatabaseWrite] {
+        self.transaction.as_deref().unwrap_or_default()
+    }
+}
+
+/// The database, through one connection.
+pub(super) struct Database<'a> {
+    connection: &'a mut Connection,
+    recorder: &'a mut Recorder,
+}
+
+impl<'a> Database<'a> {
+    pub fn new(connection: &'a mut Connection, recorder: &'a mut Recorder) -> Database<'a> {
+        Database { connection, recorder }
+    }
+
+    pub fn begin(&mut self) -> Result<(), Message> {
+        if self.connection.transaction.is_some() {
+            return Err(message!("runner-transaction-open"));
+        }
+        self.connection.transaction = Some(Vec::new());
+        Ok(())
+    }
+
+    pub fn commit(&mut self) -> Result<(), Message> {
+        let writes = self.connection.transaction.take();
+        for write in writes.ok_or_else(|| message!("runner-no-transaction"))? {
+            self.apply(write);
+        }
+        Ok(())
+    }
+
+    pub fn rollback(&mut self) {
+        self.connection.transaction = None;
+    }
+
+    /// The committed keys and values.
+    pub fn rows(&self, table: &str) -> &[(String, String)] {
+        self.recorder.measures().tables.get(table).map_or(&[], Vec::as_slice)
+    }
+
+    /// Without a value, it deletes the key.
+    pub fn write(&mut self, table: &str, key: String, value: Option<String>, on_conflict: Insert) {
+        self.recorder.add_bytes(ITEM_BYTES + key.len() + value.as_ref().map_or(0, String::len));
+        let write = DatabaseWrite { table: table.to_string(), key, value, on_conflict };
+        match &mut self.connection.transaction {
+            Some(writes) => writes.push(write),
+            None => self.apply(write),
+        }
+    }
+
+    fn apply(&mut self, DatabaseWrite { table, key, value, on_conflict }: DatabaseWrite) {
+        let rows = self.recorder.table_mut(table);
+        let Some(value) = value else { return rows.retain(|row| row.0 != key) };
+        let existing = if on_conflict == Insert::Always { None } else { rows.iter_mut().find(|row| row.0 == key) };
+        match existing {
+            Some(row) if on_conflict == Insert::Upsert => row.1 = value,
+            Some(_) => {}
+            None => rows.push((key, value)),
+        }
+    }
+}

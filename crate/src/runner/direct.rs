@@ -1,0 +1,264 @@
+//! Calls that the reader makes on a client beside its program: sends, streams, transactions and admin requests, and
+//! crashing, closing and restarting it.
+//!
+//! Each client makes these calls one at a time, like one application thread. An `action` is the number of the control
+//! that asked for a call; a failure is recorded under that number.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use super::stream::Streaming;
+use crate::experiment::{Stream, TransactionControl};
+use crate::message::Message;
+use crate::node::{AdminCommand, CallId, Command, Duration, Exception, Instant, NewTopic, Reply, TransactionCommand};
+use crate::ordered::BTreeMap;
+
+/// What the reader's actions on all clients share.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Actions {
+    errors: Arc<BTreeMap<usize, Message>>,
+    streams_started: usize,
+}
+
+impl Actions {
+    pub fn error(&self, action: usize) -> Option<&Message> {
+        self.errors.get(&action)
+    }
+
+    /// An action keeps its first error.
+    pub fn fail(&mut self, action: usize, error: Message) {
+        if !self.errors.contains_key(&action) {
+            Arc::make_mut(&mut self.errors).insert(action, error);
+        }
+    }
+
+    pub fn start_stream(&mut self, now: Instant, stream: Stream) -> Streaming {
+        self.streams_started += 1;
+        Streaming::start(now, stream, self.streams_started - 1)
+    }
+}
+
+/// The reader's control of one client.
+#[derive(Debug, Clone, Default)]
+pub(super) struct DirectControl {
+    /// Each call with its action.
+    queue: VecDeque<(usize, Command)>,
+    /// The call at the front of the queue, once it has been made.
+    current: Option<CallId>,
+    /// The action of each single send whose callback has not fired.
+    sends: BTreeMap<CallId, usize>,
+    /// With its action.
+    stream: Option<(usize, Streaming)>,
+    /// For each record that the program handles.
+    processing_time: Duration,
+    /// The action that closes the client once its program is between two calls.
+    closing: Option<usize>,
+    /// The action that started the client last.
+    started_by: Option<usize>,
+    /// Whether it had a `transactional.id` when it last started.
+    is_transactional: bool,
+    process: ProcessStatus,
+}
+
+/// A reply that has an effect beyond the client's queue.
+pub(super) enum Completion<'a> {
+    Booted,
+    /// The cluster has executed this command.
+    Admin(AdminCommand),
+    Failed {
+        action: usize,
+        exception: &'a Exception,
+    },
+}
+
+/// The client's state after the calls so far, including the program's.
+#[derive(Debug, Clone, Copy, Default)]
+struct ProcessStatus {
+    /// The `Restart` call, until the client has booted.
+    starting: Option<CallId>,
+    is_closed: bool,
+    has_initialized_transactions: bool,
+    is_in_transaction: bool,
+}
+
+impl ProcessStatus {
+    fn after(mut self, command: &Command) -> ProcessStatus {
+        match command {
+            Command::Close { .. } => self.is_closed = true,
+            Command::Transaction(TransactionCommand::Init) => self.has_initialized_transactions = true,
+            Command::Transaction(TransactionCommand::Begin) => self.is_in_transaction = true,
+            Command::Transaction(TransactionCommand::Commit | TransactionCommand::Abort) => {
+                self.is_in_transaction = false;
+            }
+            _ => {}
+        }
+        self
+    }
+}
+
+impl DirectControl {
+    /// Follows every command that the client is given.
+    pub fn observe(&mut self, call: CallId, command: &Command) {
+        match command {
+            Command::Crash => {
+                (self.current, self.closing, self.process) = (None, None, ProcessStatus::default());
+                self.queue.clear();
+                self.sends.clear();
+            }
+            Command::Restart => self.process.starting = Some(call),
+            command => self.process = self.process.after(command),
+        }
+    }
+
+    /// The status once the queued calls have been made.
+    fn intended(&self) -> ProcessStatus {
+        self.queue.iter().fold(self.process, |status, (_, command)| status.after(command))
+    }
+
+    // --- starting and closing ---
+
+    pub fn started_by(&self) -> Option<usize> {
+        self.started_by
+    }
+
+    pub fn set_started_by(&mut self, action: usize) {
+        self.started_by = Some(action);
+    }
+
+    pub fn request_close(&mut self, action: usize) {
+        self.closing = Some(action);
+    }
+
+    pub fn is_close_requested(&self) -> bool {
+        self.closing.is_some()
+    }
+
+    pub fn take_close_request(&mut self) -> Option<usize> {
+        self.closing.take()
+    }
+
+    pub fn will_be_closed(&self) -> bool {
+        self.intended().is_closed
+    }
+
+    pub fn is_closed(&self) -> bool {
+        self.process.is_closed
+    }
+
+    // --- transactions ---
+
+    pub fn is_transactional(&self) -> bool {
+        self.is_transactional
+    }
+
+    pub fn set_transactional(&mut self, is_transactional: bool) {
+        self.is_transactional = is_transactional;
+    }
+
+    pub fn is_in_transaction(&self) -> bool {
+        self.intended().is_in_transaction
+    }
+
+    pub fn transact(&mut self, action: usize, control: TransactionControl) {
+        if !self.intended().has_initialized_transactions {
+            self.enqueue(action, Command::Transaction(TransactionCommand::Init));
+        }
+        let command = match control {
+            TransactionControl::Begin => TransactionCommand::Begin,
+            TransactionControl::Commit => TransactionCommand::Commit,
+            TransactionControl::Abort => TransactionCommand::Abort,
+        };
+        self.enqueue(action, Command::Transaction(command));
+    }
+
+    // --- rates ---
+
+    pub fn processing_time(&self) -> Duration {
+        self.processing_time
+    }
+
+    pub fn set_processing_time(&mut self, time: Duration) {
+        self.processing_time = time;
+    }
+
+    pub fn stream(&self) -> Option<&Stream> {
+        self.stream.as_ref().map(|(_, streaming)| streaming.stream())
+    }
+
+    pub fn set_stream(&mut self, action: usize, streaming: Option<Streaming>) {
+        self.stream = streaming.map(|streaming| (action, streaming));
+    }
+
+    /// When the stream's next record is due. It pauses between transactions.
+    pub fn stream_timeout(&self) -> Option<Instant> {
+        let (_, streaming) = self.stream.as_ref()?;
+        (!self.is_transactional || self.is_in_transaction()).then_some(streaming.next_at())
+    }
+
+    /// Queues the stream's next record. A record that is due while another call blocks is skipped.
+    pub fn queue_record(&mut self, now: Instant) -> bool {
+        let Some((action, streaming)) = &mut self.stream else { return false };
+        streaming.start_interval(now);
+        let is_free = self.queue.is_empty();
+        if is_free {
+            self.queue.push_back((*action, Command::Send(streaming.next_record())));
+        }
+        is_free
+    }
+
+    // --- calls ---
+
+    pub fn enqueue(&mut self, action: usize, command: Command) {
+        self.queue.push_back((action, command));
+    }
+
+    pub fn pending_topics(&self) -> impl Iterator<Item = &NewTopic> {
+        self.queue.iter().flat_map(|(_, command)| match command {
+            Command::Admin(AdminCommand::CreateTopics { topics }) => topics.as_slice(),
+            _ => &[],
+        })
+    }
+
+    /// `None` while the client boots or is in a call.
+    pub fn next_command(&self) -> Option<Command> {
+        let (_, command) = self.queue.front()?;
+        (self.current.is_none() && self.process.starting.is_none()).then(|| command.clone())
+    }
+
+    /// The client was given [`DirectControl::next_command`].
+    pub fn on_called(&mut self, call: CallId, is_streamed: bool) {
+        self.current = Some(call);
+        if !is_streamed && let Some((action, Command::Send(_))) = self.queue.front() {
+            self.sends.insert(call, *action);
+        }
+    }
+
+    pub fn reply<'a>(&mut self, call: CallId, reply: &'a Reply) -> Option<Completion<'a>> {
+        if self.process.starting.take_if(|starting| *starting == call).is_some() {
+            return Some(Completion::Booted);
+        }
+        let error = match reply {
+            Reply::Rebalance { .. } => return None,
+            Reply::Failed(exception) | Reply::Threw(exception) => Some(exception),
+            _ => None,
+        };
+        let mut action = if matches!(reply, Reply::Returned) { None } else { self.sends.remove(&call) };
+        if self.current.take_if(|current| *current == call).is_some()
+            && let Some((of, command)) = self.queue.pop_front()
+        {
+            action = Some(of);
+            match (command, error) {
+                (Command::Transaction(TransactionCommand::Init), Some(_)) => {
+                    self.process.has_initialized_transactions = false;
+                }
+                // A transaction that could not be ended is still open.
+                (Command::Transaction(command), Some(_)) => {
+                    self.process.is_in_transaction = command != TransactionCommand::Begin;
+                }
+                (Command::Admin(command), None) => return Some(Completion::Admin(command)),
+                _ => {}
+            }
+        }
+        Some(Completion::Failed { action: action?, exception: error? })
+    }
+}

@@ -1,0 +1,182 @@
+//! Schedules an experiment's faults. The simulator and the real-time run modes execute the same [`FaultStep`]s.
+
+use super::recorder::Recorder;
+use crate::experiment::{Experiment, FaultTransition, NodeSelector, Party, Until, When};
+use crate::node::{Duration, Instant};
+use crate::ordered::BTreeMap;
+use crate::sim::{self, ProcessId};
+
+/// The processes of a run.
+#[derive(Clone, Copy)]
+pub(crate) struct ProcessIds<'a> {
+    /// By node id.
+    pub servers: &'a BTreeMap<i32, ProcessId>,
+    /// Parallel to the experiment's clients.
+    pub clients: &'a [ProcessId],
+}
+
+impl ProcessIds<'_> {
+    pub(super) fn of(self, party: &Party, experiment: &Experiment) -> Option<ProcessId> {
+        match party {
+            Party::Node(node) => self.servers.get(node).copied(),
+            Party::Client(name) => {
+                self.clients.get(experiment.clients.iter().position(|client| client.name == *name)?).copied()
+            }
+        }
+    }
+}
+
+/// What a run mode must do at `at` for the fault with this index.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct FaultStep {
+    pub index: usize,
+    pub at: Instant,
+    pub kind: FaultStepKind,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum FaultStepKind {
+    Inject(sim::Fault),
+    /// Start counting the frames that match.
+    Arm,
+    /// Call [`super::Programs::start_fault`], which needs the state of the run at that time.
+    Start,
+}
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct FaultSchedule {
+    /// The indexes of the faults whose start or end waits for a condition.
+    waiting: Vec<(usize, FaultTransition)>,
+    /// The revision of the measures at which none of those conditions held.
+    checked_revision: Option<u64>,
+    /// By fault index, the node that its selector resolved to.
+    targets: BTreeMap<usize, i32>,
+}
+
+impl FaultSchedule {
+    pub fn begin(&mut self, experiment: &Experiment) {
+        for index in 0..experiment.faults.len() {
+            self.wait_for(index, FaultTransition::Begins, experiment);
+        }
+    }
+
+    /// Watches the transition's condition, if it has one.
+    pub fn wait_for(&mut self, index: usize, transition: FaultTransition, experiment: &Experiment) {
+        if experiment.faults.get(index).is_some_and(|fault| fault.condition(transition).is_some()) {
+            self.waiting.push((index, transition));
+            self.checked_revision = None;
+        }
+    }
+
+    pub fn take_due(&mut self, experiment: &Experiment, recorder: &Recorder) -> Vec<(usize, FaultTransition)> {
+        // Most events change no measure.
+        if self.checked_revision.replace(recorder.revision()) == Some(recorder.revision()) {
+            return Vec::new();
+        }
+        let due = self.waiting.extract_if(.., |(index, transition)| {
+            let condition = experiment.faults.get(*index).and_then(|fault| fault.condition(*transition));
+            condition.is_some_and(|condition| recorder.holds(condition, None))
+        });
+        due.collect()
+    }
+
+    pub fn timed_steps(
+        &mut self,
+        now: Instant,
+        experiment: &Experiment,
+        recorder: &Recorder,
+        ids: ProcessIds<'_>,
+    ) -> Vec<FaultStep> {
+        let mut steps = Vec::new();
+        for (index, fault) in experiment.faults.iter().enumerate() {
+            let When::At(offset) = fault.begins else { continue };
+            if offset == Duration::ZERO || fault.what.is_known_before() {
+                steps.extend(self.start(index, now + offset, experiment, recorder, ids));
+            } else {
+                steps.push(FaultStep { index, at: now + offset, kind: FaultStepKind::Start });
+            }
+        }
+        steps
+    }
+
+    pub fn due_steps(
+        &mut self,
+        now: Instant,
+        experiment: &Experiment,
+        recorder: &Recorder,
+        ids: ProcessIds<'_>,
+    ) -> Vec<FaultStep> {
+        let mut steps = Vec::new();
+        for (index, transition) in self.take_due(experiment, recorder) {
+            match transition {
+                FaultTransition::Begins => steps.extend(self.start(index, now, experiment, recorder, ids)),
+                FaultTransition::Ends => {
+                    if let Some((_, Some(end))) = resolve(index, self.target(index), experiment, ids) {
+                        steps.push(FaultStep { index, at: now, kind: FaultStepKind::Inject(end) });
+                    }
+                }
+            }
+        }
+        steps
+    }
+
+    pub fn start(
+        &mut self,
+        index: usize,
+        at: Instant,
+        experiment: &Experiment,
+        recorder: &Recorder,
+        ids: ProcessIds<'_>,
+    ) -> Vec<FaultStep> {
+        let Some(fault) = experiment.faults.get(index) else { return Vec::new() };
+        if fault.what.is_on_frames() {
+            return vec![FaultStep { index, at, kind: FaultStepKind::Arm }];
+        }
+        let target = self.select_target(index, experiment, recorder);
+        let Some((start, end)) = resolve(index, target, experiment, ids) else { return Vec::new() };
+        let mut steps = vec![FaultStep { index, at, kind: FaultStepKind::Inject(start) }];
+        if let (Some(Until::After(duration)), Some(end)) = (fault.what.ends(), end) {
+            steps.push(FaultStep { index, at: at + *duration, kind: FaultStepKind::Inject(end) });
+        }
+        steps
+    }
+
+    pub fn pending(
+        &self,
+        fault: sim::Fault,
+        experiment: &Experiment,
+        recorder: &Recorder,
+        ids: ProcessIds<'_>,
+    ) -> Option<usize> {
+        (0..experiment.faults.len()).find(|index| {
+            !recorder.measures().fault_at.contains_key(index)
+                && resolve(*index, self.target(*index), experiment, ids).is_some_and(|(start, _)| start == fault)
+        })
+    }
+
+    /// A selector keeps the first node that it resolves to, so that the fault ends where it started.
+    pub fn select_target(&mut self, index: usize, experiment: &Experiment, recorder: &Recorder) -> Option<i32> {
+        let selector = experiment.faults.get(index)?.what.node()?;
+        let node = self.target(index).or_else(|| selector.node(recorder.measures()))?;
+        self.targets.insert(index, node);
+        Some(node)
+    }
+
+    fn target(&self, index: usize) -> Option<i32> {
+        self.targets.get(&index).copied()
+    }
+}
+
+/// What starts and ends a fault. `None` if its selector is an expression and there is no `target` yet.
+fn resolve(
+    index: usize,
+    target: Option<i32>,
+    experiment: &Experiment,
+    ids: ProcessIds<'_>,
+) -> Option<(sim::Fault, Option<sim::Fault>)> {
+    let node = |selector: &NodeSelector| match selector {
+        NodeSelector::Node(node) => ids.servers.get(node).copied(),
+        NodeSelector::Told(_) => ids.servers.get(&target?).copied(),
+    };
+    experiment.faults.get(index)?.what.start_and_end(node, |party| ids.of(party, experiment))
+}

@@ -1,0 +1,79 @@
+//! Stops a run whose programs grow without bound. The reader rejects what it can foresee, but not a loop without a count.
+
+use super::recorder::Recorder;
+use crate::message::{Message, message};
+
+const BYTES_MAX: u64 = 1 << 30;
+const STATEMENTS_MAX: u64 = 50_000_000;
+
+/// What the runner keeps for a record, a row or a response, beside its content.
+pub(super) const ITEM_BYTES: usize = 256;
+/// The same for a printed line.
+pub(super) const LINE_BYTES: usize = 64;
+
+/// How many processed records and printed lines a run without an end keeps.
+const RECENT_MAX: usize = 100;
+
+/// How many old items such a run drops from a list. It drops many at once, so that it seldom has to.
+pub(super) fn surplus(len: usize) -> usize {
+    if len > 2 * RECENT_MAX { len - RECENT_MAX } else { 0 }
+}
+
+/// What the programs had done at some point.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Usage {
+    bytes: u64,
+    statements: u64,
+}
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Limits {
+    statements: u64,
+    /// The client whose program ran last.
+    client: usize,
+    /// A program has entered an endless loop, so the run may be meant to have no end.
+    may_be_endless: bool,
+    is_stopped: bool,
+}
+
+impl Limits {
+    pub fn statements(&self) -> u64 {
+        self.statements
+    }
+
+    pub fn add_statement(&mut self, client: usize, is_endless: bool) {
+        self.statements += 1;
+        self.client = client;
+        self.may_be_endless |= is_endless;
+    }
+
+    /// The usage that does not count. Without an end, only what the programs do at one instant is limited.
+    pub fn baseline(&self, recorder: &Recorder) -> Usage {
+        if self.may_be_endless {
+            Usage { bytes: recorder.bytes(), statements: self.statements }
+        } else {
+            Usage::default()
+        }
+    }
+
+    /// Why the run must stop, if it must.
+    pub fn exceeded(&self, baseline: Usage, recorder: &Recorder) -> Option<Message> {
+        if recorder.bytes() - baseline.bytes > BYTES_MAX {
+            Some(message!("runner-too-many-bytes"))
+        } else if self.statements - baseline.statements > STATEMENTS_MAX {
+            Some(message!("runner-too-many-statements"))
+        } else {
+            None
+        }
+    }
+
+    /// Returns the client whose program ran last.
+    pub fn stop(&mut self) -> usize {
+        self.is_stopped = true;
+        self.client
+    }
+
+    pub fn is_stopped(&self) -> bool {
+        self.is_stopped
+    }
+}

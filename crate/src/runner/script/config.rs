@@ -1,0 +1,31 @@
+//! The settings that a program prints, and the clients that it only constructs.
+
+use crate::client::{AdminConfig, ConfigError, ConsumerSettings, ProducerSettings, ShareConsumerSettings};
+use crate::experiment::{Client, ClientKind};
+use crate::ordered::BTreeMap;
+
+/// The configured or default value of a key.
+pub(super) fn setting(client: &Client, key: &str) -> Option<String> {
+    if let Some(given) = client.config.get(key) {
+        return Some(given.clone());
+    }
+    let keys = match client.kind {
+        ClientKind::Producer => ProducerSettings::known_keys(),
+        ClientKind::Consumer => ConsumerSettings::known_keys(),
+        ClientKind::ShareConsumer => ShareConsumerSettings::known_keys(),
+        ClientKind::Admin | ClientKind::Raw => AdminConfig::known_keys(),
+    };
+    keys.into_iter().find(|known| known.name == key)?.default
+}
+
+/// Why a client's constructor fails, if it does.
+pub(super) fn construct(kind: ClientKind, config: &BTreeMap<String, Option<String>>) -> Option<ConfigError> {
+    let defaults = BTreeMap::from([("bootstrap.servers".to_string(), "localhost:9092".to_string())]);
+    let given = Client { name: String::new(), kind, config: defaults }.with_overrides(config).config;
+    match kind {
+        ClientKind::Producer => ProducerSettings::parse(&given).err(),
+        ClientKind::Consumer => ConsumerSettings::parse(&given).err(),
+        ClientKind::ShareConsumer => ShareConsumerSettings::parse(&given).err(),
+        ClientKind::Admin | ClientKind::Raw => AdminConfig::parse(&given).err(),
+    }
+}

@@ -1,0 +1,83 @@
+//! A consumer's worker pool. Each thread processes its records in order, while the program continues.
+
+use crate::client::partition_for_key;
+use crate::node::{ConsumerRecord, Duration, Instant};
+
+/// A submit blocks at this many unfinished records, so that a slow pool needs bounded memory.
+const TASKS_MAX: usize = 1_000;
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct WorkerPool {
+    /// For each thread, when it finishes its last task.
+    idle_at: Vec<Instant>,
+    by_key: bool,
+    /// Unfinished, in the order in which they will finish.
+    tasks: Vec<Scheduled>,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Task {
+    pub record: ConsumerRecord,
+    pub delivery_count: i16,
+    /// The name of the result that counts the record.
+    pub list: String,
+}
+
+#[derive(Debug, Clone)]
+struct Scheduled {
+    task: Task,
+    thread: usize,
+    finishes_at: Instant,
+}
+
+impl WorkerPool {
+    pub fn new(now: Instant, threads: usize, by_key: bool) -> WorkerPool {
+        WorkerPool { idle_at: vec![now; threads], by_key, tasks: Vec::new() }
+    }
+
+    pub fn next_finish(&self) -> Option<Instant> {
+        self.tasks.first().map(|task| task.finishes_at)
+    }
+
+    pub fn last_finish(&self) -> Option<Instant> {
+        self.tasks.last().map(|task| task.finishes_at)
+    }
+
+    /// `None` if there is room for another task.
+    pub fn full_until(&self) -> Option<Instant> {
+        self.next_finish().filter(|_| self.tasks.len() > TASKS_MAX)
+    }
+
+    /// Drops the unfinished tasks, as a crash does.
+    pub fn abort(&mut self) {
+        self.tasks.clear();
+        self.idle_at.fill(Instant::default());
+    }
+
+    pub fn submit(&mut self, now: Instant, task: Task, duration: Duration) {
+        let thread = if self.by_key {
+            partition_for_key(task.record.key.as_deref().unwrap_or_default(), self.idle_at.len() as i32) as usize
+        } else {
+            (0..self.idle_at.len()).min_by_key(|thread| self.idle_at[*thread]).unwrap_or(0)
+        };
+        let Some(idle_at) = self.idle_at.get_mut(thread) else { return };
+        let finishes_at = now.max(*idle_at) + duration;
+        *idle_at = finishes_at;
+        let index = self.tasks.partition_point(|task| task.finishes_at <= finishes_at);
+        self.tasks.insert(index, Scheduled { task, thread, finishes_at });
+    }
+
+    pub fn take_finished(&mut self, now: Instant) -> Option<Task> {
+        (self.next_finish()? <= now).then(|| self.tasks.remove(0).task)
+    }
+
+    pub fn records_by_thread(&self) -> Vec<Vec<&ConsumerRecord>> {
+        let mut threads = vec![Vec::new(); self.idle_at.len()];
+        for Scheduled { task, thread, .. } in &self.tasks {
+            if let Some(records) = threads.get_mut(*thread).filter(|records| self.by_key || records.is_empty()) {
+                records.push(&task.record);
+            }
+        }
+        threads
+    }
+}

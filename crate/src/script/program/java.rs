@@ -1,0 +1,107 @@
+//! A client's program as Java on kafka-clients 4.3.0.
+//!
+//! [`Writer`] translates each statement into lines that are shown or hidden. The listing is the shown lines; the complete
+//! program is all lines, with the imports and the helpers of `support.txt` that they use.
+
+use super::Program;
+use crate::ordered::BTreeMap;
+use crate::script::{Client, ClientKind, Topic};
+
+mod admin;
+mod condition;
+mod consumer;
+mod control;
+mod file;
+mod plugins;
+mod send;
+mod source;
+mod topics;
+mod writer;
+
+use writer::{Peer, Writer};
+
+/// A line of Java, and the program's line that it belongs to.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct JavaLine {
+    pub text: String,
+    /// Index into [`Program::lines`]; `None` for the lines that create the client.
+    pub of: Option<u32>,
+}
+
+/// One client's program in Java: a short listing to read, and a complete program to run.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct JavaListing {
+    /// The client's settings and calls, without imports, helpers and coordination with other programs.
+    pub lines: Vec<String>,
+    /// For each of [`Program::lines`], the index in `lines` to highlight.
+    pub line_of: Vec<usize>,
+    /// The class in `complete`. It is unique within the experiment.
+    pub class_name: String,
+    /// The text of `<class_name>.java`.
+    pub complete: String,
+}
+
+impl Program {
+    /// The listing of `Experiment::java`, as far as it is known without the other clients. For a raw client, a comment.
+    pub fn as_java(&self, client: &Client) -> Vec<JavaLine> {
+        if client.kind == ClientKind::Raw {
+            return vec![JavaLine { text: "// kafka-clients cannot send raw requests.".to_string(), of: None }];
+        }
+        let alone = Surroundings { programs: std::slice::from_ref(self), ..Surroundings::default() };
+        Writer::translate(self, client, &alone, &[]).listing()
+    }
+}
+
+/// What the translation needs to know of the experiment around a program.
+#[derive(Default)]
+pub(crate) struct Surroundings<'a> {
+    pub name: &'a str,
+    pub title: &'a str,
+    /// One for each broker.
+    pub broker_configs: &'a [&'a BTreeMap<String, String>],
+    pub topics: &'a [Topic],
+    pub clients: &'a [Client],
+    pub programs: &'a [Program],
+    pub has_faults: bool,
+}
+
+impl Surroundings<'_> {
+    /// `None` for an unknown client, a raw client, or a client without a program.
+    pub fn java(&self, client: &str) -> Option<JavaListing> {
+        // The first pass finds out which signals and counters the programs share.
+        let first_pass = self.clients.iter().filter_map(|client| self.translate(&client.name, &[]));
+        let peers: Vec<Peer> = first_pass.map(Writer::into_peer).collect();
+        let writer = self.translate(client, &peers)?;
+        let listing = writer.listing();
+        let class_name = file::class_name(self, client);
+        Some(JavaListing {
+            line_of: (0..writer.program.lines.len() as u32).map(|line| highlighted(&listing, line)).collect(),
+            lines: listing.into_iter().map(|line| line.text).collect(),
+            complete: file::complete(&writer, &class_name),
+            class_name,
+        })
+    }
+
+    fn translate<'a>(&'a self, name: &str, peers: &'a [Peer]) -> Option<Writer<'a>> {
+        let client = self.client(name).filter(|client| client.kind != ClientKind::Raw)?;
+        Some(Writer::translate(self.program_of(name)?, client, self, peers))
+    }
+
+    fn client(&self, name: &str) -> Option<&Client> {
+        self.clients.iter().find(|client| client.name == name)
+    }
+
+    fn program_of(&self, client: &str) -> Option<&Program> {
+        self.programs.iter().find(|program| program.client == client)
+    }
+}
+
+/// The Java line that does the work of a program line. A line without one gets the next line that is shown.
+fn highlighted(listing: &[JavaLine], line: u32) -> usize {
+    let next = listing.iter().filter_map(|java| java.of).filter(|of| *of >= line).min();
+    let Some(next) = next else { return listing.len().saturating_sub(1) };
+    let is_preamble = |java: &JavaLine| ["try {", "do {", consumer::NEW_RECORDS].contains(&java.text.trim_start());
+    let candidates = listing.iter().enumerate().filter(|(_, java)| java.of == Some(next));
+    candidates.min_by_key(|(_, java)| is_preamble(java)).map_or(0, |(index, _)| index)
+}

@@ -1,0 +1,69 @@
+//! Parses `acknowledge`, and rejects the statements that a share consumer lacks.
+
+use super::{Parser, Read, expect, expected_one_of};
+use crate::message::{Message, message};
+use crate::node::AcknowledgeType;
+use crate::script::ClientKind;
+use crate::script::program::{ConsumerCall, Offsets, On, PollGoal, StatementKind};
+use crate::script::syntax::{Cursor, is_word};
+
+impl Parser<'_> {
+    /// `acknowledge` or `acknowledge(release)`.
+    pub(super) fn acknowledge(&self, cursor: &mut Cursor<'_>, place: usize) -> Read<StatementKind> {
+        self.require_kind(ClientKind::ShareConsumer, cursor, place, "acknowledge")?;
+        self.require_record(cursor, place, "acknowledge")?;
+        let mut kind = AcknowledgeType::Accept;
+        if cursor.take("(") && !cursor.take(")") {
+            let place = cursor.place();
+            kind = match cursor.run(is_word).to_ascii_lowercase().as_str() {
+                "accept" => AcknowledgeType::Accept,
+                "release" => AcknowledgeType::Release,
+                "reject" => AcknowledgeType::Reject,
+                "renew" => AcknowledgeType::Renew,
+                _ => {
+                    return Err(
+                        cursor.parse_error_at(place, expected_one_of(&["accept", "release", "reject", "renew"]))
+                    );
+                }
+            };
+            expect(cursor, ")")?;
+        }
+        Ok(StatementKind::Consumer(ConsumerCall::Acknowledge(kind)))
+    }
+
+    /// Fails with `problem` if the client is a share consumer.
+    pub(super) fn reject_if_share(&self, cursor: &Cursor<'_>, place: usize, problem: Option<Message>) -> Read<()> {
+        match problem {
+            Some(problem) if self.kind == ClientKind::ShareConsumer => Err(cursor.parse_error_at(place, problem)),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// Why a share consumer has no statement that starts with this word.
+pub(super) fn keyword_problem(word: &str) -> Option<Message> {
+    Some(match word {
+        "assign" | "drain" => message!("program-share-assign"),
+        "seek" | "seek_to_committed" => message!("program-share-seek"),
+        "send_offsets" => message!("program-share-offsets"),
+        _ => return None,
+    })
+}
+
+pub(super) fn call_problem(call: &ConsumerCall) -> Option<Message> {
+    Some(match call {
+        ConsumerCall::SubscribePattern(_) => message!("program-share-pattern"),
+        ConsumerCall::PollUntil(PollGoal::Assigned | PollGoal::CaughtUp) => message!("program-share-assignment"),
+        ConsumerCall::CommitSync(offsets) | ConsumerCall::CommitAsync(offsets) if *offsets != Offsets::Polled => {
+            message!("program-share-offsets")
+        }
+        _ => return None,
+    })
+}
+
+pub(super) fn callback_problem(on: On, statement: &StatementKind) -> Option<Message> {
+    match statement {
+        StatementKind::Consumer(ConsumerCall::CommitAsync(_)) => Some(message!("program-share-callback")),
+        _ => On::REBALANCE.contains(&on).then(|| message!("program-share-listener")),
+    }
+}

@@ -1,0 +1,52 @@
+//! Parses the statements of a consumer's worker pool: `workers.start`, `workers.submit` and `workers.wait`.
+
+use super::consumer::HANDLED;
+use super::{Parser, Read, expect, span};
+use crate::message::message;
+use crate::script::QueryKind;
+use crate::script::program::{StatementKind, WorkersCall};
+use crate::script::syntax::{Cursor, is_word};
+
+/// The generated Java starts this many real threads.
+const THREADS_MAX: u8 = 64;
+
+impl Parser<'_> {
+    pub(super) fn workers(&mut self, cursor: &mut Cursor<'_>, place: usize) -> Read<WorkersCall> {
+        self.require_consumer(cursor, place, "workers")?;
+        expect(cursor, ".")?;
+        let method_at = cursor.place();
+        let method = cursor.run(is_word);
+        let first = self.program.steps.iter().find(|step| !matches!(step.what, StatementKind::Use { .. }));
+        // An invalid earlier line may have been the start.
+        let is_started =
+            first.is_some_and(|step| matches!(step.what, StatementKind::Workers(_))) || !self.errors.is_empty();
+        match method {
+            "start" if first.is_none() => start(cursor),
+            "submit" if is_started => {
+                self.require_record(cursor, place, "workers.submit")?;
+                expect(cursor, "(")?;
+                let duration = span(cursor)?;
+                expect(cursor, ")")?;
+                let kept = self.declare_result(cursor, place, HANDLED, QueryKind::Records)?;
+                Ok(WorkersCall::Submit { duration, kept })
+            }
+            "wait" if is_started => Ok(WorkersCall::Wait),
+            "start" | "submit" | "wait" => Err(cursor.parse_error_at(place, message!("program-workers-not-started"))),
+            _ => Err(cursor.parse_error_at(method_at, message!("program-expected-workers-method"))),
+        }
+    }
+}
+
+fn start(cursor: &mut Cursor<'_>) -> Read<WorkersCall> {
+    expect(cursor, "(")?;
+    let place = cursor.place();
+    let Some(threads) = cursor.run(is_word).parse().ok().filter(|threads| (1..=THREADS_MAX).contains(threads)) else {
+        return Err(cursor.parse_error_at(place, message!("program-expected-threads", max = THREADS_MAX)));
+    };
+    let by_key = cursor.take(",");
+    if by_key && !(cursor.take_word("by") && cursor.take_word("key")) {
+        return Err(cursor.parse_error(message!("syntax-expected-token", token = "by key")));
+    }
+    expect(cursor, ")")?;
+    Ok(WorkersCall::Start { threads, by_key })
+}
