@@ -81,6 +81,6 @@ pub(super) fn convert(value: Value, to: Primitive) -> Value {
         Value::Long(number) => cast!(number),
         Value::Float(bits) => cast!(f32::from_bits(bits)),
         Value::Double(bits) => cast!(f64::from_bits(bits)),
-        Value::Null | Value::Object(_) => value,
+        Value::Unset | Value::Null | Value::Object(_) => value,
     }
 }

@@ -1,8 +1,6 @@
 //! A compiled program: what the compiler writes and the machine runs. It includes the library methods that it can reach.
 
-use serde::{Deserialize, Serialize};
-
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Bytecode {
     pub(super) classes: Vec<Class>,
     pub(super) functions: Vec<Function>,
@@ -17,8 +15,16 @@ pub(crate) struct Bytecode {
     pub(super) start: u32,
 }
 
+impl Bytecode {
+    /// Whether reachable code has `new` of this class, by its full name.
+    pub fn instantiates(&self, class: &str) -> bool {
+        let number = self.classes.iter().position(|known| known.name == class);
+        number.is_some_and(|number| self.functions.iter().any(|one| one.code.contains(&Op::New(number as u32))))
+    }
+}
+
 /// The classes and functions of the library that the machine itself uses.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Known {
     pub string: u32,
     pub boolean: u32,
@@ -30,6 +36,10 @@ pub(super) struct Known {
     pub string_array: u32,
     pub run_thread: u32,
     pub on_signal: u32,
+    pub thread_name: u32,
+    pub object_text: u32,
+    pub float_text: u32,
+    pub double_text: u32,
     /// Each of the following throws an exception.
     pub null_pointer: u32,
     pub division_by_zero: u32,
@@ -41,7 +51,7 @@ pub(super) struct Known {
 }
 
 /// A class, an interface or an array type.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Class {
     pub name: String,
     pub simple_name: String,
@@ -56,18 +66,54 @@ pub(super) struct Class {
     pub initializer: Option<u32>,
     /// For a class that can be created by its name: a function that does so, or returns null.
     pub factory: Option<u32>,
+    /// What a debugger calls its instances, if they have the `toString` of `Object`.
+    pub label: Option<String>,
+    /// The fields that a debugger shows. Only a program's classes have any.
+    pub variables: Vec<DebugVariable>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct DebugVariable {
+    pub name: String,
+    pub primitive: Option<Primitive>,
+    pub address: Address,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Address {
+    /// `previous` is the local that was last in scope at its declaration.
+    Local {
+        slot: u16,
+        previous: Option<u16>,
+    },
+    Field(u16),
+    Static(u32),
+}
+
+/// The start of some code on a line of the program.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) struct Line {
+    pub number: u32,
+    /// Whether it is in the listing, and neither set-up nor supplied.
+    pub is_visible: bool,
+    /// Whether a debugger stops before it.
+    pub is_statement: bool,
+    /// The last local in scope, as an index into [`Origin::variables`].
+    pub variable: Option<u16>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Element {
     Primitive(Primitive),
     Class(u32),
 }
 
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Function {
     /// Absent for the library's code.
     pub origin: Option<Origin>,
+    /// The simple names of its class and method, if a program can call it.
+    pub name: Option<(String, String)>,
     /// Including `this`. They are the first locals.
     pub parameters: u16,
     pub locals: u16,
@@ -77,17 +123,20 @@ pub(super) struct Function {
     pub null_messages: Vec<(u32, String)>,
 }
 
-/// Where a function of the user's program is, for stack traces.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// Where a function of the user's program is, for stack traces and debuggers.
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Origin {
     pub source: usize,
     pub file: String,
-    pub class: String,
+    pub class: u32,
     pub method: String,
+    /// The slot of `this`.
+    pub this: Option<u16>,
+    pub variables: Vec<DebugVariable>,
 }
 
 /// In the order of widening, apart from `Boolean` and `Char`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Primitive {
     Boolean,
     Byte,
@@ -111,8 +160,10 @@ impl Primitive {
 }
 
 /// `Int` also holds a boolean, byte, short or char. Floating-point numbers are kept as their bits.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Value {
+    /// Of a local variable that has not been assigned.
+    Unset,
     Null,
     Int(i32),
     Long(i64),
@@ -141,7 +192,7 @@ impl From<f64> for Value {
     }
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Operator {
     Add,
     Subtract,
@@ -164,12 +215,14 @@ pub(super) enum Operator {
 
 /// An instruction of a stack machine. A jump skips that many of the following instructions, so code can be moved and copied.
 /// Every call leaves one value, which is null for a `void` method.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Op {
     Push(Value),
     String(u32),
     Load(u16),
     Store(u16),
+    /// The local variable has no value from here on.
+    Unset(u16),
     Pop,
     Duplicate,
     GetField(u16),
@@ -215,19 +268,20 @@ pub(super) enum Op {
     JumpIf(bool, i32),
     /// As `JumpIf`, but the value stays on the stack if it jumps.
     ShortCircuit(bool, i32),
-    Line(u32),
+    Line(Line),
+    /// A debugger may stop on the current line again.
+    EndIteration,
 }
 
 macro_rules! natives {
     ($($variant:ident $name:literal $arguments:literal,)*) => {
         /// The methods of `steplog.Vm`, which documents them.
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
         pub(super) enum Native {
             $($variant,)*
         }
 
         impl Native {
-            #[cfg(not(target_arch = "wasm32"))]
             pub fn named(name: &str) -> Option<Native> {
                 match name {
                     $($name => Some(Native::$variant),)*

@@ -1,16 +1,20 @@
 //! The steps from listings to programs: completion, parsing and compilation.
 
+use serde::Serialize;
+
 use super::compiler::{self, Error};
-use super::fragment::{Completed, Customs, Listing};
-use super::syntax::tree::{Position, Unit};
+use super::correction::{Correction, correct};
+use super::fragment::{Completed, Context, Listing};
+use super::syntax::tree::{Access, Position, Unit};
 use super::syntax::{self, Outline, SyntaxError};
-use super::{Bytecode, Source};
+use super::{Bytecode, INTERNAL_PACKAGE, Source, dependencies};
 use crate::message::{Message, message};
 use crate::sorting::SharedSort;
 
 const ERRORS_MAX: usize = 20;
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub(crate) struct CompileError {
     /// An index into the sources.
     pub source: usize,
@@ -19,61 +23,90 @@ pub(crate) struct CompileError {
     /// From 1, in characters.
     pub column: u32,
     pub message: Message,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub correction: Option<Correction>,
 }
 
-/// What listings are compiled with.
-pub(crate) struct Platform<'a> {
-    pub library: &'a [Source],
-    pub customs: Customs,
+/// The class library, parsed once for every compilation.
+pub(crate) struct Library {
+    names: Vec<String>,
+    units: Vec<Unit>,
 }
 
-/// A listing that has a `main`, or statements of its own.
-pub(crate) struct Executable {
-    /// An index into the sources.
-    pub source: usize,
-    pub code: Bytecode,
-}
+/// Chooses the context of a fragment by what it uses.
+type Customs<'a> = &'a dyn Fn(&Outline<'_>) -> Context;
 
 pub(crate) struct Compiled {
-    pub executables: Vec<Executable>,
+    /// Absent if the first source has neither a `main` nor statements of its own.
+    pub code: Option<Bytecode>,
     /// Each source as a file that javac accepts.
     pub files: Vec<Source>,
 }
 
-impl Platform<'_> {
-    /// Each source can use the classes of all sources.
-    pub fn compile(&self, sources: &[Source]) -> Result<Compiled, Vec<CompileError>> {
-        self.translate(sources).map_err(|mut errors| {
-            errors.shared_sort_by_key(|error| (error.unit, error.at));
-            errors.dedup_by_key(|error| (error.unit, error.at));
-            errors.into_iter().take(ERRORS_MAX).map(|error| self.locate(error)).collect()
-        })
+impl Library {
+    /// From the name and text of each file.
+    pub fn parse<'a>(files: impl Iterator<Item = (&'a str, &'a str)>) -> Result<Library, Message> {
+        let mut library = Library { names: Vec::new(), units: Vec::new() };
+        for (file, text) in files {
+            let failed = |SyntaxError { at, message }| message!("java-library-error", file, line = at.line, message);
+            library.units.push(syntax::parse(text, &[]).map_err(failed)?);
+            library.names.push(file.to_string());
+        }
+        Ok(library)
     }
 
-    fn translate(&self, sources: &[Source]) -> Result<Compiled, Vec<Error>> {
-        let first = self.library.len();
-        let mut units: Vec<Unit> = all(0, self.library.iter().map(|file| syntax::parse(&file.text, &[])))?;
-        let outlines: Vec<Outline<'_>> = all(first, sources.iter().map(|source| syntax::outline(&source.text)))?;
-        let is_own = |name: &str| outlines.iter().any(|outline| outline.declares(name));
-        let complete = |(source, outline)| Listing { source, outline }.complete(&units, self.customs, &is_own);
-        let completed: Vec<Completed> = sources.iter().zip(&outlines).map(complete).collect();
-        units.extend(all(first, completed.iter().map(|one| syntax::parse(&one.file.text, &one.origins)))?);
-        let files: Vec<&Source> = self.library.iter().chain(sources).collect();
-        let executables = compiler::compile(&units, &files, first)?;
-        Ok(Compiled {
-            executables: executables.into_iter().map(|(source, code)| Executable { source, code }).collect(),
-            files: completed.into_iter().map(|one| one.file).collect(),
-        })
+    /// The packages that have a public class of this name.
+    pub(super) fn packages_with(&self, name: &str) -> impl Iterator<Item = &str> {
+        let has_class = move |unit: &&Unit| {
+            unit.package != INTERNAL_PACKAGE
+                && unit.classes.iter().any(|class| &*class.name == name && class.modifiers.access == Access::Public)
+        };
+        self.units.iter().filter(has_class).map(|unit| unit.package.as_str())
     }
 
-    fn locate(&self, Error { unit, at: Position { line, column }, message }: Error) -> CompileError {
-        match unit.checked_sub(self.library.len()) {
-            Some(source) => CompileError { source, line, column, message },
-            None => {
-                let message = message!("java-library-error", file = self.library[unit].name, line, message);
-                CompileError { source: 0, line: 1, column: 1, message }
+    /// Only the first source is a program. Of the others only the classes count, whatever their packages.
+    pub fn compile(&self, sources: &[Source], customs: Customs<'_>) -> Result<Compiled, Vec<CompileError>> {
+        let mut outlines =
+            all(self.units.len(), sources.iter().map(Outline::of)).map_err(|errors| self.report(errors, &[]))?;
+        dependencies::keep_classes(&mut outlines, self);
+        let listing = |(source, outline)| Listing { source, outline, outlines: &outlines, library: self };
+        let listings: Vec<Listing<'_>> = sources.iter().zip(&outlines).map(listing).collect();
+        let completed: Vec<Completed> = listings.iter().map(|one| one.complete(customs(one.outline))).collect();
+        let code = all(self.units.len(), completed.iter().map(|one| syntax::parse(&one.file.text, &one.origins)))
+            .and_then(|units| compiler::compile(&Vec::from_iter(self.units.iter().chain(&units)), sources))
+            .map_err(|errors| self.report(errors, &listings))?;
+        Ok(Compiled { code, files: completed.into_iter().map(|one| one.file).collect() })
+    }
+
+    fn report(&self, mut errors: Vec<Error>, listings: &[Listing<'_>]) -> Vec<CompileError> {
+        errors.shared_sort_by_key(|error| (error.unit, error.at));
+        errors.dedup_by_key(|error| (error.unit, error.at));
+        let mut reported: Vec<CompileError> = errors.iter().take(ERRORS_MAX).map(|error| self.locate(error)).collect();
+        for (first, error) in errors.iter().enumerate().take(ERRORS_MAX) {
+            let is_alike =
+                |index: &usize| (errors[*index].unit, &errors[*index].replacement) == (error.unit, &error.replacement);
+            let alike: Vec<usize> = (0..errors.len()).filter(is_alike).collect();
+            if let Some(replacement) = error.replacement.as_ref().filter(|_| alike[0] == first)
+                && let Some(listing) = listings.get(reported[first].source)
+            {
+                let calls: Vec<Position> = alike.iter().map(|index| errors[*index].at).collect();
+                for (index, correction) in alike.into_iter().zip(correct(listing, replacement, &calls)) {
+                    if let Some((error, correction)) = reported.get_mut(index).zip(correction) {
+                        error.message = message!("java-write-instead", message = error.message, code = correction.code);
+                        error.correction = Some(correction);
+                    }
+                }
             }
         }
+        reported
+    }
+
+    fn locate(&self, Error { unit, at: Position { line, column }, message, .. }: &Error) -> CompileError {
+        let (source, line, column, message) = match self.names.get(*unit) {
+            Some(file) => (0, 1, 1, message!("java-library-error", file, line, message)),
+            None => (unit - self.units.len(), *line, *column.max(&1), message.clone()),
+        };
+        CompileError { source, line, column, message, correction: None }
     }
 }
 
@@ -83,7 +116,7 @@ fn all<T>(first: usize, results: impl Iterator<Item = Result<T, SyntaxError>>) -
     for (unit, result) in (first..).zip(results) {
         match result {
             Ok(value) => values.push(value),
-            Err(SyntaxError { at, message }) => errors.push(Error { unit, at, message }),
+            Err(SyntaxError { at, message }) => errors.push(Error::new(unit, at, message)),
         }
     }
     if errors.is_empty() { Ok(values) } else { Err(errors) }

@@ -1,8 +1,7 @@
 //! Turns a listing into a file that javac accepts. Most listings in a text lack their imports, a class and a `main`.
 
-use super::Source;
-use super::syntax::tree::{Access, Unit};
-use super::syntax::{LineOrigin, Outline, Part};
+use super::syntax::{LineOrigin, Outline, Part, PartKind};
+use super::{Library, Source};
 use crate::sorting::SharedSort;
 
 const INDENT: &str = "    ";
@@ -18,10 +17,8 @@ pub(crate) struct Context {
     pub preferred: Vec<&'static str>,
 }
 
-/// Chooses the context by what the fragment uses.
-pub(crate) type Customs = fn(&Outline<'_>) -> Context;
-
 /// A whole file, and where each of its lines is in the listing.
+#[derive(Default)]
 pub(super) struct Completed {
     pub file: Source,
     /// Empty if the listing is the file.
@@ -31,81 +28,86 @@ pub(super) struct Completed {
 pub(super) struct Listing<'a> {
     pub source: &'a Source,
     pub outline: &'a Outline<'a>,
+    /// Of all the listings that are compiled together.
+    pub outlines: &'a [Outline<'a>],
+    pub library: &'a Library,
 }
 
 impl Listing<'_> {
-    fn has(&self, is_wanted: fn(Part) -> bool) -> bool {
-        self.outline.parts.iter().any(|(part, _)| is_wanted(*part))
-    }
-
-    /// A whole file with imports of its own stays as it is. `is_own` says whether some listing declares a class.
-    pub fn complete(&self, library: &[Unit], customs: Customs, is_own: &dyn Fn(&str) -> bool) -> Completed {
-        let is_fragment = self.has(|part| part.is_statement() || part == Part::Member);
-        if !is_fragment && !self.outline.imports.is_empty() {
-            return Completed { file: self.source.clone(), origins: Vec::new() };
+    /// The listing itself, if that is a whole file.
+    pub fn complete(&self, mut context: Context) -> Completed {
+        let (outline, mut file) = (self.outline, Completed::default());
+        let length: usize = outline.parts.iter().map(|part| part.text.len()).sum();
+        let lacks_package =
+            outline.package.as_ref().filter(|_| outline.parts.iter().all(|part| part.kind != PartKind::Package));
+        let is_whole = self.source.setup.is_empty() && length == self.source.text.trim_ascii_end().len();
+        let is_public =
+            |part: &&Part<'_>| matches!(part.kind, PartKind::Class { head, .. } if head.contains("public "));
+        let public = outline.parts.iter().find(is_public).and_then(Part::class);
+        let class = public.or_else(|| outline.classes().next()).filter(|_| !outline.is_fragment());
+        let class = class.map_or_else(|| self.class_name(), String::from);
+        file.file.name = format!("{class}.java");
+        if is_whole && !outline.lacks_imports() && lacks_package.is_none() {
+            file.file.text.clone_from(&self.source.text);
+            return file;
         }
-        let mut context = customs(self.outline);
-        if !is_fragment {
+        if !outline.is_fragment() {
             context.members.clear();
         }
-        let class = self.class_name(library);
-        let name = if is_fragment { format!("{class}.java") } else { self.source.name.clone() };
-        let mut file = Completed { file: Source { name, text: String::new() }, origins: Vec::new() };
-        self.copy(&mut file, 0, |part| part == Part::Header);
-        self.imports(library, &context, is_own).iter().for_each(|name| file.add(0, &format!("import {name};")));
+        lacks_package.iter().for_each(|package| file.add(0, &format!("package {package};")));
+        self.copy(&mut file, 0, |part| part.kind == PartKind::Package);
+        self.copy(&mut file, 0, |part| part.kind == PartKind::Import);
+        if outline.lacks_imports() {
+            let supplied = context.members.iter().flat_map(|member| words(member));
+            let names = outline.mentioned.iter().copied().chain(supplied).collect();
+            file.add(0, self.imports(names, &context.preferred).trim_end());
+        }
         file.separate();
-        if is_fragment {
-            self.add_class(&mut file, &class, &context)
+        if outline.is_fragment() {
+            self.add_class(&mut file, &class, &context);
         } else {
-            self.copy(&mut file, 0, |part| part != Part::Header)
+            self.copy(&mut file, 0, |part| part.class().is_some());
         }
         file
     }
 
-    fn imports(&self, library: &[Unit], context: &Context, is_own: &dyn Fn(&str) -> bool) -> Vec<String> {
-        let supplied = context.members.iter().flat_map(|member| member.split(|c: char| !c.is_ascii_alphanumeric()));
-        let mut names: Vec<&str> = self
-            .outline
-            .mentioned
-            .iter()
-            .copied()
-            .chain(supplied)
-            .filter(|name| name.starts_with(char::is_uppercase))
-            .collect();
+    /// The import lines that it lacks for the classes among `names`.
+    pub fn imports(&self, mut names: Vec<&str>, preferred: &[&str]) -> String {
+        names.retain(|name| name.starts_with(char::is_uppercase));
         names.shared_sort();
         names.dedup();
         let import = |name: &&str| {
-            let has_class = |unit: &&Unit| {
-                unit.classes.iter().any(|class| &*class.name == *name && class.modifiers.access == Access::Public)
+            let packages: Vec<&str> = match self.outlines.iter().find(|other| other.classes().any(|one| one == *name)) {
+                Some(other) => other.package.iter().map(String::as_str).collect(),
+                None => self.library.packages_with(name).collect(),
             };
-            let packages: Vec<&str> = library.iter().filter(has_class).map(|unit| unit.package.as_str()).collect();
             let is_imported = self.outline.imports.iter().any(|import| match import.is_wildcard {
                 true => packages.contains(&import.path.join(".").as_str()),
                 false => import.path.last().is_some_and(|last| &**last == *name),
             });
-            let mut classes = packages
-                .iter()
-                .filter(|package| **package != super::INTERNAL_PACKAGE)
-                .map(|package| format!("{package}.{name}"));
-            let class =
-                classes.clone().find(|class| context.preferred.contains(&class.as_str())).or_else(|| classes.next());
-            class.filter(|_| !is_imported && !is_own(name) && !packages.contains(&"java.lang"))
+            let is_near = |package: &&str| *package == "java.lang" || self.outline.package.as_deref() == Some(package);
+            let mut classes = packages.iter().map(|package| format!("{package}.{name}"));
+            let class = classes.clone().find(|class| preferred.contains(&class.as_str())).or_else(|| classes.next())?;
+            (!is_imported && !packages.iter().any(is_near) && !self.outline.declares(name))
+                .then(|| format!("import {class};\n"))
         };
         let mut imports: Vec<String> = names.iter().filter_map(import).collect();
         imports.shared_sort();
-        imports
+        imports.concat()
     }
 
     /// After the file, if Java allows that and the name hides no other.
-    fn class_name(&self, library: &[Unit]) -> String {
+    fn class_name(&self) -> String {
         let stem = self.source.name.trim_end_matches(".java");
         let mut name: String =
             stem.chars().skip_while(|c| !c.is_alphabetic()).filter(|c| c.is_alphanumeric()).collect();
         if let Some(first) = name.get_mut(..1) {
             first.make_ascii_uppercase();
         }
-        let is_in_library = library.iter().flat_map(|unit| &unit.classes).any(|class| *class.name == name);
-        if name.is_empty() || is_in_library || self.outline.has(&[&name]) { name + "Main" } else { name }
+        let is_taken = self.library.packages_with(&name).next().is_some()
+            || self.outline.has(&[&name])
+            || self.outlines.iter().any(|other| other.declares(&name));
+        if name.is_empty() || is_taken { name + "Main" } else { name }
     }
 
     /// The statements are in an instance method, so that they can use members of both kinds.
@@ -115,11 +117,19 @@ impl Listing<'_> {
             file.add(1, member);
             file.separate();
         }
-        self.copy(file, 1, |part| matches!(part, Part::Member | Part::Class { .. }));
-        if self.has(Part::is_statement) {
+        self.copy(file, 1, |part| part.kind == PartKind::Member || part.class().is_some());
+        if self.outline.parts.iter().any(Part::is_statement) {
             file.separate();
             file.add(1, "void runFragment() throws Exception {");
-            self.copy(file, 2, Part::is_statement);
+            self.copy(file, 2, |part| part.is_statement());
+            // Statements that are only set-up precede the listing's own `main`.
+            let mut own = self.outline.parts.iter().filter(|part| !part.is_setup);
+            if !own.clone().any(Part::is_statement)
+                && let Some(class) =
+                    own.find(|part| matches!(part.kind, PartKind::Class { has_main: true, .. })).and_then(Part::class)
+            {
+                file.add(2, &format!("{class}.main(new String[0]);"));
+            }
             file.add(1, "}\n\npublic static void main(String[] args) throws Exception {");
             match context.resources.join("; ") {
                 resources if resources.is_empty() => file.add(2, &format!("new {name}().runFragment();")),
@@ -130,37 +140,46 @@ impl Listing<'_> {
         file.add(0, "}");
     }
 
-    fn copy(&self, file: &mut Completed, depth: usize, is_wanted: impl Fn(Part) -> bool) {
-        let (mut line, mut column) = (1, 0);
-        for (part, bytes) in &self.outline.parts {
-            for (index, text) in self.source.text[bytes.clone()].split('\n').enumerate() {
-                (line, column) = if index > 0 { (line + 1, 0) } else { (line, column) };
+    fn copy(&self, file: &mut Completed, depth: usize, is_wanted: fn(&Part<'_>) -> bool) {
+        for Part { kind, text, at, .. } in self.outline.parts.iter().filter(|part| is_wanted(part)) {
+            let text = match *kind {
                 // A class must be static for Kafka to create it by its name.
-                let prefix =
-                    if index == 0 && depth > 0 && *part == (Part::Class { is_static: false }) { "static " } else { "" };
-                if is_wanted(*part) && (index > 0 || !text.trim().is_empty() || !prefix.is_empty()) {
-                    let start = INDENT.repeat(depth) + prefix;
-                    file.origins.push(LineOrigin { line, shift: column - start.len() as i32 });
-                    file.file.text.extend([if text.is_empty() { start.trim_end() } else { &start }, text, "\n"]);
+                PartKind::Class { head, is_static: false, .. } if depth > 0 => {
+                    format!("{head}static {}", &text[head.len()..])
                 }
-                column += text.chars().count() as i32;
+                PartKind::Class { head, .. } if depth == 0 => {
+                    head.replace("static ", "").replace("private ", "") + &text[head.len()..]
+                }
+                _ => text.to_string(),
+            };
+            for (index, text) in
+                (0..).zip(text.split('\n')).filter(|(index, text)| *index > 0 || !text.trim().is_empty())
+            {
+                let indent = INDENT.repeat(if text.is_empty() { 0 } else { depth });
+                let shift = if index == 0 { at.column as i32 - 1 } else { 0 } - indent.len() as i32;
+                file.origins.push(LineOrigin { line: at.line + index, shift: Some(shift) });
+                file.file.text.extend([&indent, text, "\n"]);
             }
         }
     }
 }
 
+pub(super) fn words(code: &str) -> impl Iterator<Item = &str> {
+    code.split(|c: char| !c.is_ascii_alphanumeric())
+}
+
 impl Completed {
     /// A supplied line counts as the listing's line before it.
     fn add(&mut self, depth: usize, lines: &str) {
-        for text in lines.split('\n') {
-            self.origins.push(LineOrigin { line: self.origins.last().map_or(1, |last| last.line), shift: i32::MIN });
+        for text in lines.split_inclusive('\n').map(str::trim_end) {
+            self.origins.push(LineOrigin { line: self.origins.last().map_or(1, |last| last.line), shift: None });
             self.file.text.extend([&INDENT.repeat(if text.is_empty() { 0 } else { depth }), text, "\n"]);
         }
     }
 
     fn separate(&mut self) {
         if !(self.file.text.is_empty() || self.file.text.ends_with("\n\n") || self.file.text.ends_with("{\n")) {
-            self.add(0, "");
+            self.add(0, "\n");
         }
     }
 }

@@ -5,33 +5,55 @@
 
 mod arithmetic;
 mod bytecode;
-#[cfg(not(target_arch = "wasm32"))]
 mod compiler;
-#[cfg(not(target_arch = "wasm32"))]
+mod correction;
+mod dependencies;
 mod driver;
-#[cfg(not(target_arch = "wasm32"))]
 mod fragment;
 mod machine;
-#[cfg(not(target_arch = "wasm32"))]
 mod syntax;
 
+use serde::{Deserialize, Serialize};
+
 pub(crate) use self::bytecode::Bytecode;
-pub(crate) use self::machine::{Caller, Clock, Data, Exit, Host, Location, Machine, Stream};
-#[cfg(not(target_arch = "wasm32"))]
-pub(crate) use self::{
-    driver::{CompileError, Compiled, Executable, Platform},
-    fragment::Context,
-    syntax::Outline,
-};
+pub(crate) use self::correction::Correction;
+pub(crate) use self::dependencies::needed_sources;
+pub(crate) use self::driver::{CompileError, Compiled, Library};
+pub(crate) use self::fragment::Context;
+pub use self::machine::Location;
+pub(crate) use self::machine::{BlockedCall, Caller, Clock, Data, Exit, Host, Machine, Stream, ThreadState, Variable};
+pub(crate) use self::syntax::Outline;
 
 /// The library's own package, which programs cannot use.
-#[cfg(not(target_arch = "wasm32"))]
 const INTERNAL_PACKAGE: &str = "steplog";
 
-/// A file of a program or of the library.
-#[cfg(not(target_arch = "wasm32"))]
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Source {
+/// A Java file, or a listing that is a fragment of one.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct Source {
+    /// The file name in stack traces. A fragment's class is named after it.
     pub name: String,
+    /// The code that the reader sees.
     pub text: String,
+    /// Code that the author hides: imports, statements, members or classes, which come before the listing's.
+    /// Its lines are numbered as in `text + "\n" + setup`.
+    #[serde(default)]
+    pub setup: String,
+}
+
+impl Source {
+    pub(crate) fn new(name: String, text: &str, setup: &str) -> Source {
+        Source { name, text: text.into(), setup: setup.into() }
+    }
+
+    /// The same line counted from 1 in `setup`, if it is there.
+    pub(crate) fn line_in_setup(&self, line: u32) -> Option<u32> {
+        line.checked_sub(self.last_line()).filter(|line| *line > 0)
+    }
+
+    /// The last line of `text`.
+    fn last_line(&self) -> u32 {
+        self.text.split('\n').count() as u32
+    }
 }

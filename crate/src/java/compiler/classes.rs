@@ -4,43 +4,64 @@ use super::code::{Code, code};
 use super::expressions::Typed;
 use super::output::Body;
 use super::scope::Local;
-use super::symbols::{ClassId, MethodId, Place};
+use super::symbols::{ClassId, Field, MethodId, Place};
 use super::types::Type;
-use super::{Checked, Compiler, Error};
-use crate::java::bytecode::Op;
+use super::{Checked, Compiler};
+use crate::java::bytecode::{Address, DebugVariable, Op};
 use crate::java::syntax::tree::*;
 use crate::message::message;
 
 impl<'a> Compiler<'a> {
     /// Also has all of its code compiled, since javac reports errors in unused code too.
-    pub(super) fn check_class(&mut self, id: ClassId, errors: &mut Vec<Error>) {
+    pub(super) fn check_class(&mut self, id: ClassId) {
         let (class, place) = (&self.symbols.classes[id], self.symbols.inside(id));
         let declaration = class.declaration;
-        errors.extend(self.check_annotations(&declaration.modifiers, &place).err());
+        self.errors.extend(self.check_annotations(&declaration.modifiers, &place).err());
         let needs_all = !class.is_abstract() && declaration.kind != ClassKind::Enum;
         if let Some(method) = self.symbols.unimplemented(id).find(|_| needs_all) {
             let (method, of) = (
                 self.symbols.method_text(method, &self.symbols.own_type(id)),
                 self.symbols.text(&Type::raw(self.symbols.methods[method].owner)),
             );
-            errors.push(place.error(declaration.at, message!("java-unimplemented", method, of)));
+            self.errors.push(place.error(declaration.at, message!("java-unimplemented", method, of)));
         }
         let fields: Vec<&Variable> =
             class.fields.iter().filter_map(|field| self.symbols.fields[*field].declaration).collect();
         for (index, field) in fields.iter().enumerate() {
-            errors.extend(self.check_annotations(&field.modifiers, &place).err());
+            self.errors.extend(self.check_annotations(&field.modifiers, &place).err());
             if fields[..index].iter().any(|earlier| earlier.name == field.name) {
-                errors.push(place.error(field.at, message!("java-duplicate", name = &*field.name)));
+                self.errors.push(place.error(field.at, message!("java-duplicate", name = &*field.name)));
             }
         }
         for method in class.methods.clone() {
-            errors.extend(self.check_method(method, &place).err());
+            self.errors.extend(self.check_method(method, &place).err());
             if self.symbols.methods[method].declaration.body.is_some() {
                 self.output.function(Body::Method(method));
             }
         }
         for is_static in [false, true] {
             self.output.function(Body::Initializers { class: id, is_static });
+        }
+        self.list_fields(id);
+    }
+
+    /// For a debugger: the instance fields that the program declares or captures, and the static ones that can vary.
+    fn list_fields(&mut self, class: ClassId) {
+        let slots = self.symbols.instance_fields(class).enumerate();
+        let mut fields: Vec<_> = slots.map(|(slot, id)| (id, Address::Field(slot as u16))).collect();
+        for id in self.symbols.classes[class].fields.clone() {
+            let is_declared = |field: &Variable| field.modifiers.is_static && !field.modifiers.is_implied;
+            if self.symbols.fields[id].declaration.is_some_and(is_declared) && self.constant_of(id).is_none() {
+                fields.push((id, Address::Static(self.output.static_field(id))));
+            }
+        }
+        let number = self.output.class(&self.symbols, &Type::raw(class));
+        for (id, address) in fields {
+            let Field { owner, name, declared, .. } = &self.symbols.fields[id];
+            if !self.symbols.is_library_class(*owner) && &**name != "this" {
+                let variable = DebugVariable { name: name.to_string(), primitive: declared.primitive(), address };
+                self.output.class_mut(number).variables.push(variable);
+            }
         }
     }
 

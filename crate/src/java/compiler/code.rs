@@ -8,8 +8,6 @@ pub enum Step {
     Op(Op),
     /// A jump whose target an enclosing statement knows.
     Exit(Exit),
-    /// The local variable has no value from here on.
-    Unset(u16),
     /// The program reads a variable that was declared without a value.
     Use(u16, Position, Name),
     /// The message if the next instruction meets null.
@@ -108,11 +106,10 @@ impl Code {
 
     /// The first use of a variable that some path reaches without assigning it.
     pub fn unassigned_use(&self) -> Option<(Position, Name)> {
-        let declarations = self
-            .0
-            .iter()
-            .enumerate()
-            .filter_map(|(index, step)| if let Step::Unset(slot) = step { Some((index, *slot)) } else { None });
+        let declarations =
+            self.0.iter().enumerate().filter_map(|(index, step)| {
+                if let Step::Op(Op::Unset(slot)) = step { Some((index, *slot)) } else { None }
+            });
         declarations.filter_map(|(start, slot)| self.use_before_store(start, slot)).min()
     }
 
@@ -163,7 +160,7 @@ impl Code {
                     function.code.push(op);
                 }
                 Step::NullMessage(message) => function.null_messages.push((indexes[index] as u32, message)),
-                Step::Exit(_) | Step::Unset(_) | Step::Use(..) => {}
+                Step::Exit(_) | Step::Use(..) => {}
             }
         }
     }

@@ -23,8 +23,10 @@ impl<'a> Compiler<'a> {
     }
 
     pub(super) fn enter_class(&mut self, class: ClassId, method: &str, is_static: bool) {
-        let has_lines = !self.symbols.is_library_class(class);
-        self.scope = Scope { place: self.symbols.inside(class), method: method.into(), has_lines, ..Scope::default() };
+        let place = self.symbols.inside(class);
+        let last_line = self.file(place.unit).map(|(_, last_line)| *last_line);
+        let (has_lines, last_line) = (last_line.is_some(), last_line.unwrap_or(0));
+        self.scope = Scope { place, method: method.into(), has_lines, last_line, ..Scope::default() };
         self.scope.this = (!is_static).then(|| self.scope.slot());
     }
 
@@ -33,15 +35,7 @@ impl<'a> Compiler<'a> {
             return self.error(at, message!("java-duplicate", name = &**name));
         }
         self.variables.push(state);
-        let local = Local {
-            name: name.clone(),
-            of,
-            slot: self.scope.slot(),
-            variable: self.variables.len() - 1,
-            is_captured: false,
-        };
-        self.scope.locals.push(local.clone());
-        Ok(local)
+        Ok(self.scope.add_local(name.clone(), of, self.variables.len() - 1, false))
     }
 
     pub(super) fn declare_variable(&mut self, variable: &Variable, of: Type) -> Checked<Local> {
@@ -108,15 +102,25 @@ impl<'a> Compiler<'a> {
             return self.error(at, message!("java-unassigned", name = &*name));
         }
         let Ok(locals) = u16::try_from(self.scope.slots) else { return self.error(at, message!("java-too-complex")) };
-        let Scope { place, method, has_lines, .. } = &self.scope;
-        let origin = place.class.filter(|_| *has_lines).map(|class| Origin {
-            source: place.unit - self.symbols.library_units,
-            file: self.files[place.unit].name.rsplit(['/', '\\']).next().unwrap_or_default().to_string(),
-            class: self.symbols.classes[class].name.clone(),
-            method: method.to_string(),
-        });
-        let mut function = Function { origin, parameters: parameters as u16, locals, ..Function::default() };
-        code![self.scope.line(at), code].assemble(&mut function);
+        let mut function = Function { parameters: parameters as u16, locals, ..Function::default() };
+        let Scope { place, method, this, has_lines, .. } = &self.scope;
+        match (place.class, self.file(place.unit)) {
+            (Some(class), Some((file, _))) if *has_lines => {
+                function.origin = Some(Origin {
+                    source: place.unit - self.symbols.library_units,
+                    file: file.name.rsplit(['/', '\\']).next().unwrap_or_default().to_string(),
+                    class: self.output.class(&self.symbols, &Type::raw(class)),
+                    method: method.to_string(),
+                    this: *this,
+                    variables: std::mem::take(&mut self.scope.shown),
+                })
+            }
+            (Some(class), None) if self.symbols.package_of(class) != INTERNAL_PACKAGE => {
+                function.name = Some((self.symbols.text(&Type::raw(class)), method.to_string()))
+            }
+            _ => {}
+        }
+        code![self.scope.line(at, false), code].assemble(&mut function);
         Ok(function)
     }
 
@@ -153,7 +157,7 @@ impl<'a> Compiler<'a> {
         } else {
             self.symbols.classes[class].supertypes.first().cloned()
         };
-        let mut code = code![self.scope.line(at)];
+        let mut code = code![self.scope.line(at, rest.len() < statements.len())];
         if let Some(called) = called.filter(|called| name == "this" || *called != self.symbols.object()) {
             code.push(code![self.delegate(at, called, arguments)?, Op::Pop]);
         }
@@ -223,7 +227,7 @@ impl<'a> Compiler<'a> {
                     } else {
                         Op::PutField(self.symbols.slot(field))
                     };
-                    code.push(code![self.scope.line(*at), self.scope.this.map(Op::Load), value, store]);
+                    code.push(code![self.scope.line(*at, true), self.scope.this.map(Op::Load), value, store]);
                 }
                 _ => {}
             }

@@ -92,7 +92,10 @@ impl<'a> Compiler<'a> {
                 is_unbound.then(|| receiver.clone()).into_iter().chain(self.symbols.signature(id, receiver).parameters);
             (id, parameters.collect(), method.declaration.is_variadic)
         };
-        methods.filter(|_| !matches!(receiver, Type::Array(_))).map(with_parameters).collect()
+        methods
+            .filter(|id| !matches!(receiver, Type::Array(_)) && !self.symbols.methods[*id].is_removed())
+            .map(with_parameters)
+            .collect()
     }
 
     /// First adds what the function itself says about them: a lambda's declared types, or those of the only method.
@@ -154,6 +157,7 @@ impl<'a> Compiler<'a> {
                 .into(),
             result: Some(signature.result.clone()),
             has_lines: self.scope.has_lines,
+            last_line: self.scope.last_line,
             slots: 1 + signature.parameters.len(),
             ..Scope::default()
         };
@@ -195,10 +199,9 @@ impl<'a> Compiler<'a> {
             Form::Lambda(Lambda { parameters, body, .. }) => {
                 let first = self.scope.slots as u16;
                 self.scope.this = has_this.then(|| self.scope.slot());
-                self.scope.locals = locals
-                    .into_iter()
-                    .map(|local| Local { slot: self.scope.slot(), is_captured: true, ..local })
-                    .collect();
+                for Local { name, of, variable, .. } in locals {
+                    self.scope.add_local(name, of, variable, true);
+                }
                 for slot in first..self.scope.slots as u16 {
                     code.push(code![Op::Load(0), Op::GetField(slot - first), Op::Store(slot)]);
                 }
@@ -219,7 +222,7 @@ impl<'a> Compiler<'a> {
                 }
             }
         };
-        let line = self.scope.line(body.at);
+        let line = self.scope.line(body.at, matches!(function.kind, Form::Lambda(_)));
         Ok(code![
             code,
             line,

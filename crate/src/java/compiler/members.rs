@@ -107,7 +107,8 @@ impl Symbols<'_> {
     pub fn unimplemented(&self, class: ClassId) -> impl Iterator<Item = MethodId> {
         let methods = self.classes[class].ancestors.iter().flat_map(|owner| &self.classes[*owner].methods).copied();
         methods
-            .filter(move |method| self.methods[*method].is_abstract() && self.implementation(class, *method).is_none())
+            .filter(|method| self.methods[*method].is_abstract() && !self.methods[*method].is_removed())
+            .filter(move |method| self.implementation(class, *method).is_none())
     }
 
     /// The signature of a lambda that implements the type, if it is a functional interface.

@@ -31,22 +31,19 @@ use self::scope::{Scope, VariableState};
 use self::symbols::{ClassId, FieldId, MethodId, Symbols};
 use self::types::Type;
 use super::bytecode::{Bytecode, Known, Op, Primitive};
-use super::syntax::tree::{Access, ClassDeclaration, Constant, Position, Unit};
+use super::syntax::tree::{Access, ClassDeclaration, Constant, Name, Position, Unit};
 use super::{INTERNAL_PACKAGE, Source};
 use crate::message::{Message, message};
 use crate::ordered::BTreeMap;
 
-/// A program for each of the units after the library's that has a `main`, with that unit's index among them.
-pub(super) fn compile(
-    units: &[Unit],
-    files: &[&Source],
-    library_units: usize,
-) -> Result<Vec<(usize, Bytecode)>, Vec<Error>> {
-    let (no_members, mut errors) = (ClassDeclaration::default(), Vec::new());
-    match Symbols::new(units, library_units, &no_members).and_then(|symbols| Compiler::run(symbols, files, &mut errors))
-    {
-        Ok(programs) if errors.is_empty() => Ok(programs),
-        outcome => Err(errors.into_iter().chain(outcome.err()).collect()),
+/// The last of `units` are those of `files`. The first file's `main` starts the program, if it has one.
+pub(super) fn compile(units: &[&Unit], files: &[Source]) -> Result<Option<Bytecode>, Vec<Error>> {
+    let no_members = ClassDeclaration::default();
+    let symbols = Symbols::new(units, units.len() - files.len(), &no_members).map_err(|error| vec![error])?;
+    let mut compiler = Compiler::new(symbols, files);
+    match compiler.program() {
+        Ok(program) if compiler.errors.is_empty() => Ok(program),
+        outcome => Err(compiler.errors.into_iter().chain(outcome.err()).collect()),
     }
 }
 
@@ -55,18 +52,26 @@ pub(super) struct Error {
     pub unit: usize,
     pub at: Position,
     pub message: Message,
+    /// For a call of a removed method: the call that replaces it, with `$1` for the first argument.
+    pub replacement: Option<Name>,
 }
 
 type Checked<T> = Result<T, Error>;
 
 impl Error {
+    pub fn new(unit: usize, at: Position, message: Message) -> Error {
+        Error { unit, at, message, replacement: None }
+    }
+
     fn missing_in_library(name: &str) -> Error {
-        Error { unit: 0, at: Position::default(), message: message!("java-unknown-class", name) }
+        Error::new(0, Position::default(), message!("java-unknown-class", name))
     }
 }
 
 struct Compiler<'a> {
-    files: &'a [&'a Source],
+    /// Each with its last visible line.
+    files: Vec<(&'a Source, u32)>,
+    errors: Vec<Error>,
     symbols: Symbols<'a>,
     inference: Inference,
     scope: Scope,
@@ -84,12 +89,13 @@ struct Compiler<'a> {
 }
 
 impl<'a> Compiler<'a> {
-    /// Errors in functions are added to `errors`.
-    fn run(symbols: Symbols<'a>, files: &'a [&'a Source], errors: &mut Vec<Error>) -> Checked<Vec<(usize, Bytecode)>> {
-        let (units, library_units) = (symbols.units, symbols.library_units);
-        let mut compiler = Compiler {
-            files,
-            unchecked: (0..symbols.classes.len()).filter(|class| !symbols.is_library_class(*class)).collect(),
+    fn new(symbols: Symbols<'a>, files: &'a [Source]) -> Compiler<'a> {
+        // Without a program it checks the whole library.
+        let is_checked = |class: &ClassId| files.is_empty() || !symbols.is_library_class(*class);
+        Compiler {
+            files: files.iter().map(|file| (file, file.last_line())).collect(),
+            errors: Vec::new(),
+            unchecked: (0..symbols.classes.len()).filter(is_checked).collect(),
             symbols,
             inference: Inference::default(),
             scope: Scope::default(),
@@ -98,26 +104,24 @@ impl<'a> Compiler<'a> {
             constants: BTreeMap::new(),
             targets: 0,
             depth: 0,
-        };
-        let known = compiler.known()?;
-        let mut starts = Vec::new();
-        for unit in library_units..units.len() {
-            starts.extend(compiler.start(unit)?.map(|start| (unit - library_units, start)));
         }
-        // Without a program it checks the whole library.
-        if units.len() == library_units {
-            compiler.unchecked = (0..compiler.symbols.classes.len()).collect();
-        }
-        compiler.compile_reachable(errors);
-        errors.extend(compiler.variables.iter().filter_map(VariableState::capture_error));
-        let bytecode = compiler.output.finish(&compiler.symbols, known);
-        Ok(starts.into_iter().map(|(source, start)| (source, Bytecode { start, ..bytecode.clone() })).collect())
     }
 
-    fn compile_reachable(&mut self, errors: &mut Vec<Error>) {
+    fn file(&self, unit: usize) -> Option<&(&'a Source, u32)> {
+        self.files.get(unit.checked_sub(self.symbols.library_units)?)
+    }
+
+    fn program(&mut self) -> Checked<Option<Bytecode>> {
+        let (known, start) = (self.known()?, self.start(self.symbols.library_units)?);
+        self.compile_reachable();
+        self.errors.extend(self.variables.iter().filter_map(VariableState::capture_error));
+        Ok(start.map(|start| std::mem::take(&mut self.output).finish(&self.symbols, known, start)))
+    }
+
+    fn compile_reachable(&mut self) {
         loop {
             while let Some(class) = self.unchecked.pop() {
-                self.check_class(class, errors);
+                self.check_class(class);
             }
             if self.output.pending.is_empty() {
                 self.output.fill_method_tables(&self.symbols);
@@ -125,7 +129,7 @@ impl<'a> Compiler<'a> {
             let Some((body, number)) = self.output.pending.pop() else { return };
             match self.function(body) {
                 Ok(function) => self.output.functions[number as usize] = function,
-                Err(error) => errors.push(error),
+                Err(error) => self.errors.push(error),
             }
         }
     }
@@ -186,6 +190,10 @@ impl<'a> Compiler<'a> {
             string_array: class(array(symbols.string())),
             run_thread: self.internal("Launcher", "runThread")?,
             on_signal: self.internal("Launcher", "onSignal")?,
+            thread_name: self.internal("Debugger", "threadName")?,
+            object_text: self.internal("Debugger", "objectText")?,
+            float_text: self.internal("Debugger", "floatText")?,
+            double_text: self.internal("Debugger", "doubleText")?,
             null_pointer: self.internal("Runtime17", "nullPointer")?,
             division_by_zero: self.internal("Runtime17", "divisionByZero")?,
             index_out_of_bounds: self.internal("Runtime17", "indexOutOfBounds")?,

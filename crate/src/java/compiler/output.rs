@@ -99,6 +99,12 @@ impl Output {
                 (class.name, class.simple_name) = (declared.name.clone(), declared.declaration.name.to_string());
                 class.superclass =
                     declared.supertypes.first().filter(|_| !declared.is_interface()).map(|of| self.class(symbols, of));
+                let methods = declared.ancestors.iter().flat_map(|ancestor| &symbols.classes[*ancestor].methods);
+                let has_text = methods.map(|method| &symbols.methods[*method]).any(|method| {
+                    (&*method.declaration.name, method.signature.parameters.len()) == ("toString", 0)
+                        && !(method.is_abstract() || method.owner == symbols.known.object)
+                });
+                class.label = (!has_text).then(|| symbols.text(&erased));
                 class.fields =
                     symbols.instance_fields(*id).map(|field| initial_value(&symbols.fields[field].declared)).collect();
             }
@@ -161,7 +167,7 @@ impl Output {
         self.add_glue(own.len() as u16 + 1, code.then(Op::Call(function)))
     }
 
-    pub fn finish(mut self, symbols: &Symbols<'_>, known: Known) -> Bytecode {
+    pub fn finish(mut self, symbols: &Symbols<'_>, known: Known, start: u32) -> Bytecode {
         let object = self.class(symbols, &symbols.object());
         let mut classes = Vec::new();
         for (own, class) in &self.classes {
@@ -187,15 +193,7 @@ impl Output {
         let mut strings = vec![Vec::new(); self.strings.len()];
         self.strings.into_iter().for_each(|(text, number)| strings[number as usize] = text);
         let statics = self.statics.iter().map(|field| initial_value(&symbols.fields[*field].declared)).collect();
-        Bytecode {
-            classes,
-            functions: self.functions,
-            strings,
-            statics,
-            host_methods: self.host_methods,
-            known,
-            start: 0,
-        }
+        Bytecode { classes, functions: self.functions, strings, statics, host_methods: self.host_methods, known, start }
     }
 }
 

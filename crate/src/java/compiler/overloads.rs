@@ -3,7 +3,7 @@
 use super::calls::Argument;
 use super::symbols::MethodId;
 use super::types::{Signature, Type};
-use super::{Checked, Compiler};
+use super::{Checked, Compiler, Error};
 use crate::java::syntax::tree::Position;
 use crate::message::{Message, message};
 use crate::sorting::SharedSort;
@@ -43,6 +43,20 @@ impl<'a> Compiler<'a> {
         candidates: &Candidates,
         arguments: &mut [Argument<'a>],
     ) -> Checked<Selected> {
+        let selected = self.choose(at, candidates, arguments)?;
+        let (declared, of) = (&self.symbols.methods[selected.method], &candidates.receiver);
+        let (modifiers, method) = (&declared.declaration.modifiers, || self.symbols.method_text(selected.method, of));
+        if let Some(replacement) = &modifiers.replacement {
+            let error = self.scope.place.error(at, message!("java-removed", method = method()));
+            self.errors.push(Error { replacement: Some(replacement.clone()), ..error });
+        } else if self.scope.has_lines && declared.is_unsupported() {
+            let owner = self.symbols.text(&self.symbols.erasure(of));
+            return self.error(at, message!("java-unsupported-member", owner, name = method()));
+        }
+        Ok(selected)
+    }
+
+    fn choose(&mut self, at: Position, candidates: &Candidates, arguments: &mut [Argument<'a>]) -> Checked<Selected> {
         for phase in [Phase::Strict, Phase::Boxing, Phase::Spread] {
             let mut applicable = Vec::new();
             for method in &candidates.methods {
@@ -69,8 +83,9 @@ impl<'a> Compiler<'a> {
 
     fn method_list(&self, methods: &[MethodId], receiver: &Type) -> Message {
         const SHOWN_MAX: usize = 8;
+        let methods: Vec<_> = methods.iter().filter(|method| !self.symbols.methods[**method].is_removed()).collect();
         let texts =
-            methods.iter().take(SHOWN_MAX).map(|method| format!("`{}`", self.symbols.method_text(*method, receiver)));
+            methods.iter().take(SHOWN_MAX).map(|method| format!("`{}`", self.symbols.method_text(**method, receiver)));
         Message::list(texts.chain((methods.len() > SHOWN_MAX).then(|| "…".into())).map(Message::verbatim).collect())
     }
 

@@ -4,7 +4,7 @@ use super::Error;
 use super::code::{Code, code};
 use super::symbols::{ClassId, Place, Symbols};
 use super::types::Type;
-use crate::java::bytecode::Op;
+use crate::java::bytecode::{Address, DebugVariable, Line, Op};
 use crate::java::syntax::tree::{Constant, Name, Position};
 use crate::message::message;
 
@@ -19,6 +19,9 @@ pub struct Scope {
     pub result: Option<Type>,
     /// Whether it has the user's lines.
     pub has_lines: bool,
+    /// Later lines are set-up.
+    pub last_line: u32,
+    pub shown: Vec<DebugVariable>,
     /// Whether it may assign the `final` fields of its class.
     pub is_constructor: bool,
     pub locals: Vec<Local>,
@@ -39,6 +42,8 @@ pub struct Local {
     pub variable: usize,
     /// Whether it is a lambda's copy.
     pub is_captured: bool,
+    /// An index into [`Scope::shown`].
+    pub shown: u16,
 }
 
 /// What is known about a local variable, in its function and in those that capture it.
@@ -57,7 +62,7 @@ pub struct VariableState {
 impl VariableState {
     pub fn capture_error(&self) -> Option<Error> {
         let (unit, at, name) = self.captured_at.clone().filter(|_| self.is_changed)?;
-        Some(Error { unit, at, message: message!("java-not-effectively-final", name = &*name) })
+        Some(Error::new(unit, at, message!("java-not-effectively-final", name = &*name)))
     }
 }
 
@@ -83,8 +88,21 @@ impl Scope {
         (self.slots - 1) as u16
     }
 
-    pub fn line(&self, at: Position) -> Option<Op> {
-        self.has_lines.then_some(Op::Line(at.line))
+    /// Gives it a slot, and brings it into scope.
+    pub fn add_local(&mut self, name: Name, of: Type, variable: usize, is_captured: bool) -> Local {
+        let (slot, shown) = (self.slot(), self.shown.len() as u16);
+        let address = Address::Local { slot, previous: self.locals.last().map(|local| local.shown) };
+        self.shown.push(DebugVariable { name: name.to_string(), primitive: of.primitive(), address });
+        let local = Local { name, of, slot, variable, is_captured, shown };
+        self.locals.push(local.clone());
+        local
+    }
+
+    /// A debugger stops there if it `is_statement`.
+    pub fn line(&self, at: Position, is_statement: bool) -> Option<Op> {
+        let is_visible = at.column > 0 && at.line <= self.last_line;
+        let variable = self.locals.last().map(|local| local.shown);
+        self.has_lines.then_some(Op::Line(Line { number: at.line, is_visible, is_statement, variable }))
     }
 
     pub fn local(&self, name: &str) -> Option<&Local> {

@@ -74,7 +74,7 @@ impl<'a> Compiler<'a> {
     }
 
     fn labeled(&mut self, Statement { at, kind }: &'a Statement, mut labels: Vec<Name>) -> Checked<Flow> {
-        let at = *at;
+        let (at, line) = (*at, self.scope.line(*at, true));
         let flow = match kind {
             Kind::Block(statements) => return self.block(statements),
             Kind::Variables(variables) => Flow::plain(
@@ -116,7 +116,7 @@ impl<'a> Compiler<'a> {
                 Flow::plain(Code::default())
             }
         };
-        Ok(Flow { code: code![self.scope.line(at), flow.code], ..flow })
+        Ok(Flow { code: code![line, flow.code], ..flow })
     }
 
     pub(super) fn local_variable(&mut self, variable: &'a Variable) -> Checked<(Code, Local)> {
@@ -131,10 +131,7 @@ impl<'a> Compiler<'a> {
         let state = &mut self.variables[local.variable];
         state.starts_unset = value.is_none();
         state.constant = value.as_ref().and_then(|value| value.constant.clone()).filter(|_| state.is_final);
-        Ok((
-            value.map_or_else(|| Step::Unset(local.slot).into(), |value| value.code.then(Op::Store(local.slot))),
-            local,
-        ))
+        Ok((value.map_or_else(|| Op::Unset(local.slot).into(), |value| value.code.then(Op::Store(local.slot))), local))
     }
 
     pub(super) fn condition(&mut self, condition: &'a Expression) -> Checked<Typed> {
@@ -175,8 +172,9 @@ impl<'a> Compiler<'a> {
         let test = condition.map(|condition| self.condition(condition)).transpose()?;
         let is_true = |test: &Typed| matches!(test.constant, Some(Constant::Number(_, Value::Int(1))));
         let test = test.filter(|test| !is_true(test)).map(|test| {
+            let line = self.scope.line(test.at, true);
             self.scope.locals.extend(test.bindings[1].iter().filter(|_| tests_first).cloned());
-            code![self.scope.line(test.at), test.code]
+            code![line, test.code]
         });
         let is_endless = test.is_none();
         let steps = self.sequence(steps)?.code;
@@ -203,7 +201,8 @@ impl<'a> Compiler<'a> {
         let test = |test: Option<Code>| {
             test.map(|test| code![test, Op::JumpIf(true, 1), Step::Exit(Exit { target: on_end, has_value: false })])
         };
-        let mut code = code![test(before), enter, body, steps, test(after)];
+        let mut code =
+            code![test(before), enter, body, self.scope.has_lines.then_some(Op::EndIteration), steps, test(after)];
         code.push(Op::Jump(-code.len() - 1));
         code.link(on_end, code.len());
         Ok(Flow { completes: code.link(on_break, code.len()), code })
@@ -252,8 +251,9 @@ impl<'a> Compiler<'a> {
         } else {
             next.of.clone()
         };
+        let test = code![self.scope.line(at, true), test];
         let enter = code![self.assign(next, &declared)?, Op::Store(self.declare_variable(variable, declared)?.slot)];
-        let flow = self.loop_body(labels, Some(code![self.scope.line(at), test]), enter, body, step, None)?;
+        let flow = self.loop_body(labels, Some(test), enter, body, step, None)?;
         Ok(Flow::plain(start.then(flow.code)))
     }
 

@@ -15,7 +15,7 @@ const INHERITANCE_DEPTH_MAX: usize = 64;
 
 pub struct Symbols<'a> {
     /// Those of the library come first.
-    pub units: &'a [Unit],
+    pub units: &'a [&'a Unit],
     pub library_units: usize,
     pub classes: Vec<Class<'a>>,
     pub fields: Vec<Field<'a>>,
@@ -89,7 +89,7 @@ pub struct TypeVariable {
 
 impl Place {
     pub fn error(&self, at: Position, message: Message) -> Error {
-        Error { unit: self.unit, at, message }
+        Error::new(self.unit, at, message)
     }
 }
 
@@ -121,10 +121,20 @@ impl Method<'_> {
     pub fn is_abstract(&self) -> bool {
         self.declaration.modifiers.is_abstract
     }
+
+    /// It is declared only so that a call of it selects no other overload.
+    pub fn is_unsupported(&self) -> bool {
+        self.declaration.modifiers.annotations.iter().any(|one| one.is("Unsupported"))
+    }
+
+    /// It is declared only so that a call of it can be corrected.
+    pub fn is_removed(&self) -> bool {
+        self.declaration.modifiers.replacement.is_some()
+    }
 }
 
 impl<'a> Symbols<'a> {
-    pub fn new(units: &'a [Unit], library_units: usize, no_members: &'a ClassDeclaration) -> Checked<Symbols<'a>> {
+    pub fn new(units: &'a [&'a Unit], library_units: usize, no_members: &'a ClassDeclaration) -> Checked<Symbols<'a>> {
         let mut symbols = Symbols {
             units,
             library_units,

@@ -141,6 +141,11 @@ impl Heap {
         self.bytes
     }
 
+    /// Postpones the next collection as long as memory allows.
+    pub fn keep_garbage(&mut self) {
+        self.live_bytes = HEAP_BYTES_MAX;
+    }
+
     pub fn needs_collection(&self) -> bool {
         self.bytes > self.live_bytes + self.live_bytes.max(COLLECTION_BYTES_MIN)
     }

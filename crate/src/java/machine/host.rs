@@ -1,5 +1,7 @@
 //! What a machine needs from the code that drives it, and the values that pass between them.
 
+use serde::{Deserialize, Serialize};
+
 use super::heap::Content;
 use super::interpreter::Slice;
 use super::{Fault, Outcome};
@@ -37,12 +39,15 @@ pub(crate) enum Stream {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Caller {
     pub thread: u32,
-    /// The innermost line of the user's code.
+    /// The innermost visible line.
     pub line: Option<Location>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Location {
+/// A line of a Java program.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub struct Location {
+    /// An index into the program's sources.
     pub source: usize,
     /// From 1.
     pub line: u32,

@@ -1,9 +1,9 @@
 //! Executes the instructions of one thread for one time slice.
 
 use super::heap::{Content, HEAP_BYTES_MAX};
-use super::{Clock, Fault, Frame, Handler, Host, Machine, Outcome, Thread};
+use super::{Clock, Fault, Frame, Handler, Host, Machine, Outcome, STOPS_MAX, Thread};
 use crate::java::arithmetic;
-use crate::java::bytecode::{Bytecode, Class, Element, Op, Value};
+use crate::java::bytecode::{Bytecode, Class, Element, Line, Op, Value};
 
 const INSTRUCTION_NS: u64 = 20;
 /// One millisecond.
@@ -26,6 +26,8 @@ pub(super) struct Slice<'a> {
     pub waited_ns: u64,
     /// The count of instructions at which [`Slice::may_continue`] is next asked.
     pub checks_at: u64,
+    /// Whether it has reached a line at which it ends.
+    pub is_at_stop: bool,
 }
 
 impl<'a> Slice<'a> {
@@ -37,7 +39,18 @@ impl<'a> Slice<'a> {
         start: Clock,
         host: &'a mut dyn Host,
     ) -> Slice<'a> {
-        Slice { machine, code, thread, number, host, start, instructions: 0, waited_ns: 0, checks_at: 0 }
+        Slice {
+            machine,
+            code,
+            thread,
+            number,
+            host,
+            start,
+            instructions: 0,
+            waited_ns: 0,
+            checks_at: 0,
+            is_at_stop: false,
+        }
     }
 
     pub fn elapsed_ns(&self) -> u64 {
@@ -76,7 +89,7 @@ impl<'a> Slice<'a> {
         if self.machine.heap.needs_collection() {
             self.machine.collect_garbage(self.thread)?;
         }
-        if self.thread.is_parked || self.thread.frames.is_empty() || self.machine.exit.is_some() {
+        if self.is_at_stop || self.thread.is_parked || self.thread.frames.is_empty() || self.machine.exit.is_some() {
             return Ok(false);
         }
         let used = self.elapsed_ns() / INSTRUCTION_NS;
@@ -110,6 +123,10 @@ impl<'a> Slice<'a> {
             Op::Load(slot) => *self.thread.stack.get(base + usize::from(slot)).ok_or(Fault::Invalid)?,
             Op::Store(slot) => {
                 *self.thread.stack.get_mut(base + usize::from(slot)).ok_or(Fault::Invalid)? = self.pop()?;
+                return Ok(());
+            }
+            Op::Unset(slot) => {
+                *self.thread.stack.get_mut(base + usize::from(slot)).ok_or(Fault::Invalid)? = Value::Unset;
                 return Ok(());
             }
             Op::Pop => return self.pop().map(drop),
@@ -189,12 +206,24 @@ impl<'a> Slice<'a> {
             Op::ShortCircuit(when, offset) => {
                 return if self.peek(1)? == when.into() { self.jump(offset) } else { self.pop().map(drop) };
             }
-            Op::Line(line) => {
-                self.frame()?.line = line;
+            Op::Line(line) => return self.enter_line(line),
+            Op::EndIteration => {
+                self.frame()?.stopped_on = 0;
                 return Ok(());
             }
         };
         self.thread.stack.push(result);
+        Ok(())
+    }
+
+    fn enter_line(&mut self, line: Line) -> Outcome<()> {
+        let may_stop = self.machine.stops_at_lines && self.thread.stops < STOPS_MAX && line.is_visible;
+        let frame = self.frame()?;
+        frame.line = line;
+        if line.is_statement && std::mem::replace(&mut frame.stopped_on, line.number) != line.number && may_stop {
+            self.thread.stops += 1;
+            (self.is_at_stop, self.checks_at) = (true, 0);
+        }
         Ok(())
     }
 

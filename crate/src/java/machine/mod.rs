@@ -1,5 +1,6 @@
 //! Runs bytecode on green threads and a virtual clock. All of its state is plain data, so a keyframe can clone it.
 
+mod debugger;
 mod heap;
 mod host;
 mod interpreter;
@@ -8,11 +9,13 @@ mod text;
 
 use std::sync::Arc;
 
-pub(crate) use self::host::{Caller, Clock, Data, Host, Location, Stream};
+pub(crate) use self::debugger::{BlockedCall, ThreadState, Variable};
+pub use self::host::Location;
+pub(crate) use self::host::{Caller, Clock, Data, Host, Stream};
 
 use self::heap::{HEAP_BYTES_MAX, Heap};
 use self::interpreter::Slice;
-use super::bytecode::{Bytecode, Value};
+use super::bytecode::{Bytecode, Function, Line, Value};
 use crate::message::{Message, message};
 use crate::node::Rng;
 use crate::ordered::BTreeMap;
@@ -20,6 +23,8 @@ use crate::ordered::BTreeMap;
 /// What a program may execute without ever waiting. It takes a few seconds.
 const BUSY_INSTRUCTIONS_MAX: u64 = 200_000_000;
 const THREADS_MAX: usize = 1_000;
+/// How often a thread stops at a line without waiting in between. Each stop is an event in the trace.
+const STOPS_MAX: u32 = 1_000;
 
 #[derive(Debug, Clone)]
 pub(crate) struct Machine {
@@ -41,6 +46,9 @@ pub(crate) struct Machine {
     /// Since every thread was last waiting.
     busy_instructions: u64,
     exit: Option<Exit>,
+    stops_at_lines: bool,
+    /// The thread that last stopped at a line.
+    current: Option<usize>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -65,6 +73,8 @@ struct Thread {
     /// Whether its next `park` returns at once.
     has_permit: bool,
     is_parked: bool,
+    /// At lines, since it last waited.
+    stops: u32,
     /// Its `java.lang.Thread`.
     object: Option<Value>,
 }
@@ -76,7 +86,9 @@ struct Frame {
     next: u32,
     /// Where its locals begin in the stack.
     base: u32,
-    line: u32,
+    line: Line,
+    /// The line on which it has stopped and not begun another iteration, or 0.
+    stopped_on: u32,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -102,13 +114,15 @@ enum Fault {
 type Outcome<T> = Result<T, Fault>;
 
 impl Thread {
+    /// The innermost one that is on a visible line.
+    fn visible_frame<'a>(&self, code: &'a Bytecode) -> Option<(&Frame, &'a Function)> {
+        let frame = self.frames.iter().rfind(|frame| frame.line.is_visible)?;
+        Some((frame, code.functions.get(frame.function as usize)?))
+    }
+
     fn location(&self, code: &Bytecode) -> Option<Location> {
-        self.frames.iter().rev().find_map(|frame| {
-            Some(Location {
-                source: code.functions.get(frame.function as usize)?.origin.as_ref()?.source,
-                line: frame.line,
-            })
-        })
+        let (frame, function) = self.visible_frame(code)?;
+        Some(Location { source: function.origin.as_ref()?.source, line: frame.line.number })
     }
 
     fn unpark(&mut self) {
@@ -123,14 +137,14 @@ impl Thread {
     fn enter(&mut self, code: &Bytecode, function: u32) -> Outcome<()> {
         let entered = code.functions.get(function as usize).ok_or(Fault::Invalid)?;
         let base = self.stack.len().checked_sub(entered.parameters.into()).ok_or(Fault::Invalid)?;
-        self.stack.resize(base + usize::from(entered.locals), Value::Null);
-        self.frames.push(Frame { function, next: 0, base: base as u32, line: 0 });
+        self.stack.resize(base + usize::from(entered.locals), Value::Unset);
+        self.frames.push(Frame { function, next: 0, base: base as u32, line: Line::default(), stopped_on: 0 });
         Ok(())
     }
 }
 
 impl Machine {
-    pub fn new(code: Arc<Bytecode>, seed: u64) -> Machine {
+    pub fn new(code: Arc<Bytecode>, seed: u64, stops_at_lines: bool) -> Machine {
         let mut machine = Machine {
             heap: Heap::default(),
             statics: code.statics.clone(),
@@ -143,6 +157,8 @@ impl Machine {
             busy_until_us: 0,
             busy_instructions: 0,
             exit: None,
+            stops_at_lines,
+            current: None,
             code,
         };
         machine.start(machine.code.start);
@@ -156,14 +172,21 @@ impl Machine {
     }
 
     /// Runs one thread, chosen by the seed, until it waits or its time slice ends.
-    pub fn run(&mut self, now: Clock, host: &mut dyn Host) {
-        let Some(number) = self.next_thread(now.us) else { return };
+    ///
+    /// With `stops_at_lines` it also ends before a statement on a visible line, and returns that line. It does so once
+    /// for each line entered, and again in each iteration of a loop.
+    pub fn run(&mut self, now: Clock, host: &mut dyn Host) -> Option<Location> {
+        let number = self.next_thread(now.us)?;
         let code = Arc::clone(&self.code);
         let mut thread = std::mem::take(&mut self.threads[number]);
         thread.is_parked = false;
         let mut slice = Slice::new(self, &code, &mut thread, number as u32, now, host);
         let mut outcome = slice.run();
         let (instructions, end_us, is_atomic) = (slice.instructions, slice.end_us(), slice.is_atomic());
+        let stop = slice.is_at_stop.then(|| thread.location(&code)).flatten();
+        if stop.is_some() || (thread.frames.is_empty() && self.current == Some(number)) {
+            self.current = stop.map(|_| number);
+        }
         self.pinned = (!thread.is_parked && is_atomic).then_some(number);
         self.busy_until_us = end_us;
         self.busy_instructions += instructions;
@@ -177,6 +200,7 @@ impl Machine {
         if self.threads.iter().all(|thread| thread.runs_at_us.is_none_or(|us| us > end_us)) {
             self.busy_instructions = 0;
         }
+        stop
     }
 
     fn next_thread(&mut self, now_us: u64) -> Option<usize> {

@@ -97,7 +97,7 @@ impl Slice<'_> {
                 (self.machine.exit, self.checks_at) = (Some(Exit::Code(code)), 0);
                 Value::Null
             }
-            (Native::StackTrace, _) => self.stack_trace(),
+            (Native::StackTrace, _) => self.stack_trace()?,
             (Native::Unsupported, [what, ..]) => {
                 return Err(Fault::Stop(message!("java-unsupported", what = self.machine.heap.text(what)?)));
             }
@@ -117,6 +117,9 @@ impl Slice<'_> {
             let timeout_us = u64::try_from(nanos).ok().map(|nanos| nanos.div_ceil(1_000));
             self.thread.runs_at_us = timeout_us.map(|us| self.end_us() + us);
             self.thread.is_parked = true;
+            if nanos != 0 {
+                self.thread.stops = 0;
+            }
         }
         Value::Null
     }
@@ -136,16 +139,16 @@ impl Slice<'_> {
         Ok(is_assignable && self.machine.heap.get_mut(to)?.content.overwrite(at, &part).is_some())
     }
 
-    fn stack_trace(&mut self) -> Value {
+    fn stack_trace(&mut self) -> Outcome<Value> {
         let (code, mut parts) = (self.code, Vec::new());
         for frame in self.thread.frames.clone().iter().rev().take(TRACE_FRAMES_MAX) {
             let Some(origin) = code.functions.get(frame.function as usize).and_then(|one| one.origin.as_ref()) else {
                 continue;
             };
-            let texts = [&origin.class, &origin.method, &origin.file, &frame.line.to_string()];
+            let texts = [&self.class(origin.class)?.name, &origin.method, &origin.file, &frame.line.number.to_string()];
             parts.extend(texts.map(|text| self.string(text)));
         }
-        self.allocate(code.known.string_array, Content::Values(parts))
+        Ok(self.allocate(code.known.string_array, Content::Values(parts)))
     }
 }
 

@@ -26,8 +26,8 @@ pub enum TokenKind {
     Constant(Constant),
 }
 
-pub fn tokens(source: &str) -> Parsed<Vec<Token<'_>>> {
-    let mut lexer = Lexer { rest: source, at: Position { line: 1, column: 1 } };
+pub fn tokens(source: &str, line: u32) -> Parsed<Vec<Token<'_>>> {
+    let mut lexer = Lexer { rest: source, at: Position { line, column: 1 } };
     let mut tokens: Vec<Token<'_>> = Vec::new();
     loop {
         lexer.skip_blanks()?;
@@ -50,12 +50,7 @@ struct Lexer<'a> {
 
 impl Lexer<'_> {
     fn advance(&mut self, length: usize) {
-        for c in self.rest[..length].chars() {
-            self.at = match c {
-                '\n' => Position { line: self.at.line + 1, column: 1 },
-                _ => Position { column: self.at.column + 1, ..self.at },
-            };
-        }
+        self.at = self.at.after(&self.rest[..length]);
         self.rest = &self.rest[length..];
     }
 

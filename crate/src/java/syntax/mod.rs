@@ -10,10 +10,12 @@ pub(super) mod tree;
 mod types;
 
 pub(crate) use self::outline::Outline;
-pub(super) use self::outline::Part;
+pub(super) use self::outline::{Part, PartKind};
+
+use std::ops::Range;
 
 use self::lexer::{Token, TokenKind};
-use self::tree::{Name, Position, Unit, primitive_named};
+use self::tree::{Expression, Name, Position, Unit, primitive_named};
 use crate::message::{Message, message};
 use crate::sorting::SharedSort;
 use crate::spelling::excerpt;
@@ -37,23 +39,37 @@ type Parsed<T> = Result<T, SyntaxError>;
 #[derive(Debug, Clone, Copy)]
 pub(super) struct LineOrigin {
     pub line: u32,
-    /// What to add to a column.
-    pub shift: i32,
+    /// What to add to a column. `None` for a supplied line.
+    pub shift: Option<i32>,
 }
 
 /// With `origins`, every position is that in the listing.
 pub(super) fn parse(source: &str, origins: &[LineOrigin]) -> Parsed<Unit> {
-    let mut parser = Parser::new(source)?;
+    let mut parser = Parser::new(source, 1)?;
     for Token { at, .. } in &mut parser.tokens {
         if let Some(LineOrigin { line, shift }) = origins.get(at.line as usize - 1).or(origins.last()) {
-            *at = Position { line: *line, column: at.column.saturating_add_signed(*shift).max(1) };
+            *at = Position {
+                line: *line,
+                column: shift.map_or(0, |shift| at.column.saturating_add_signed(shift).max(1)),
+            };
         }
     }
     parser.unit()
 }
 
-pub(super) fn outline(listing: &str) -> Parsed<Outline<'_>> {
-    Parser::new(listing)?.outline(listing)
+/// The bytes of the call at a position from its name on, and its arguments with their text.
+pub(super) fn call_at(source: &str, at: Position) -> Option<(Range<usize>, Vec<(Expression, &str)>)> {
+    let mut parser = Parser::new(source, 1).ok()?;
+    parser.next = parser.tokens.iter().position(|token| token.at == at)?;
+    parser.eat(".");
+    let start = parser.token(parser.next).start;
+    parser.name().ok()?;
+    let argument = |parser: &mut Parser<'_>| {
+        let start = parser.token(parser.next).start;
+        Ok((parser.expression()?, start..parser.end()))
+    };
+    let arguments = parser.enclosed("(", ")", argument).ok()?;
+    Some((start..parser.end(), arguments.into_iter().map(|(value, bytes)| (value, &source[bytes])).collect()))
 }
 
 struct Parser<'a> {
@@ -76,8 +92,8 @@ struct Returns {
 }
 
 impl<'a> Parser<'a> {
-    fn new(source: &'a str) -> Parsed<Parser<'a>> {
-        let tokens = lexer::tokens(source)?;
+    fn new(source: &'a str, first_line: u32) -> Parsed<Parser<'a>> {
+        let tokens = lexer::tokens(source, first_line)?;
         let keywords: Vec<&str> = KEYWORDS.split(' ').collect();
         let is_keyword = |word: &str| keywords.binary_search(&word).is_ok() || primitive_named(word).is_some();
         let is_name = tokens.iter().map(|token| token.kind == TokenKind::Word && !is_keyword(token.text)).collect();
@@ -95,6 +111,12 @@ impl<'a> Parser<'a> {
 
     fn at(&self) -> Position {
         self.token(self.next).at
+    }
+
+    /// The byte after the last token that was read.
+    fn end(&self) -> usize {
+        let last = self.token(self.next.max(1) - 1);
+        last.start + last.text.len()
     }
 
     fn is_name_at(&self, index: usize) -> bool {

@@ -1,29 +1,42 @@
 //! Splits a listing, which need not be a whole file, into its top-level parts.
 
-use std::ops::Range;
-
 use super::lexer::TokenKind;
-use super::tree::{Access, ClassDeclaration, Import, StatementKind};
+use super::tree::{Access, ClassDeclaration, Import, Member, Position, StatementKind};
 use super::{Parsed, Parser};
+use crate::java::Source;
 
-/// What a listing consists of, and the words that it uses.
+/// What a listing and its set-up consist of, and the words that they use.
+#[derive(Default)]
 pub(crate) struct Outline<'a> {
-    /// Each with its bytes in the text, including the comments before it.
-    pub(in crate::java) parts: Vec<(Part, Range<usize>)>,
+    /// Those of the set-up come first.
+    pub(in crate::java) parts: Vec<Part<'a>>,
+    pub(in crate::java) package: Option<String>,
     pub(in crate::java) imports: Vec<Import>,
-    tokens: Vec<&'a str>,
+    pub(in crate::java) tokens: Vec<&'a str>,
     /// The names that it declares, in any scope.
     declared: Vec<&'a str>,
     /// The names that it uses without a dot before them.
     pub(in crate::java) mentioned: Vec<&'a str>,
 }
 
+pub(in crate::java) struct Part<'a> {
+    pub kind: PartKind<'a>,
+    /// Including the comments before it.
+    pub text: &'a str,
+    pub at: Position,
+    pub is_setup: bool,
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::java) enum Part {
-    /// `package` or `import`.
-    Header,
+pub(in crate::java) enum PartKind<'a> {
+    Package,
+    Import,
+    /// `head` is the start of the part's text, up to its keyword.
     Class {
+        name: &'a str,
+        head: &'a str,
         is_static: bool,
+        has_main: bool,
     },
     /// A method or a field.
     Member,
@@ -32,13 +45,31 @@ pub(in crate::java) enum Part {
     Statement,
 }
 
-impl Part {
-    pub fn is_statement(self) -> bool {
-        matches!(self, Part::Variables | Part::Statement)
+impl<'a> Part<'a> {
+    pub fn is_statement(&self) -> bool {
+        matches!(self.kind, PartKind::Variables | PartKind::Statement)
+    }
+
+    pub fn class(&self) -> Option<&'a str> {
+        if let PartKind::Class { name, .. } = self.kind { Some(name) } else { None }
     }
 }
 
-impl Outline<'_> {
+impl<'a> Outline<'a> {
+    pub(in crate::java) fn of(source: &'a Source) -> Parsed<Outline<'a>> {
+        let mut outline = Outline::default();
+        for (text, line) in [(&source.setup, source.last_line() + 1), (&source.text, 1)] {
+            Parser::new(text, line)?.outline(text, Position { line, column: 1 }, &mut outline)?;
+        }
+        // Variables are fields if a member follows them before any other statement.
+        let before = outline.parts.iter().take_while(|part| part.kind != PartKind::Statement).count();
+        let last_member = outline.parts[..before].iter().rposition(|part| part.kind == PartKind::Member).unwrap_or(0);
+        for part in outline.parts[..last_member].iter_mut().filter(|part| part.kind == PartKind::Variables) {
+            part.kind = PartKind::Member;
+        }
+        Ok(outline)
+    }
+
     /// Whether these tokens stand in it, one after the other.
     pub fn has(&self, tokens: &[&str]) -> bool {
         self.tokens.windows(tokens.len()).any(|window| window == tokens)
@@ -52,57 +83,70 @@ impl Outline<'_> {
     pub fn needs(&self, name: &str) -> bool {
         self.mentioned.contains(&name) && !self.declares(name)
     }
+
+    /// Its top-level classes.
+    pub(in crate::java) fn classes(&self) -> impl Iterator<Item = &'a str> {
+        self.parts.iter().filter_map(Part::class)
+    }
+
+    /// Whether it has statements or members outside a class.
+    pub fn is_fragment(&self) -> bool {
+        self.parts.iter().any(|part| part.is_statement() || part.kind == PartKind::Member)
+    }
+
+    /// A whole file with imports of its own is given no others.
+    pub(in crate::java) fn lacks_imports(&self) -> bool {
+        self.is_fragment() || !self.parts.iter().any(|part| part.kind == PartKind::Import && !part.is_setup)
+    }
 }
 
 impl<'a> Parser<'a> {
-    pub(super) fn outline(&mut self, text: &str) -> Parsed<Outline<'a>> {
-        let (mut parts, mut imports, mut start) = (Vec::<(Part, Range<usize>)>::new(), Vec::new(), 0);
+    fn outline(&mut self, text: &'a str, mut at: Position, outline: &mut Outline<'a>) -> Parsed<()> {
+        let (mut start, is_setup) = (0, at.line > 1);
         while !self.peek(0).is_empty() {
-            let part = match self.peek(0) {
-                "package" => self.package().map(|_| Part::Header)?,
+            let kind = match self.peek(0) {
+                "package" => {
+                    outline.package = Some(self.package()?);
+                    PartKind::Package
+                }
                 "import" => {
-                    imports.push(self.import()?);
-                    Part::Header
+                    outline.imports.push(self.import()?);
+                    PartKind::Import
                 }
-                ";" if parts.last().is_none_or(|(last, _)| !last.is_statement()) => {
-                    self.expect(";").map(|()| Part::Header)?
-                }
-                _ => self.part()?,
+                _ => self.part(text, start)?,
             };
-            let (last, next) = (self.token(self.next - 1), self.token(self.next));
+            while self.eat(";") {}
             // A comment at the end of the line belongs to this part.
-            let between = &text[last.start + last.text.len()..next.start];
+            let between = &text[self.end()..self.token(self.next).start];
             let line = between.split('\n').next().filter(|line| !line.contains("/*")).unwrap_or_default();
-            let end =
-                if next.text.is_empty() { text.trim_end().len() } else { last.start + last.text.len() + line.len() };
-            parts.push((part, start..end));
-            start = end;
+            let end = if self.peek(0).is_empty() { text.trim_ascii_end().len() } else { self.end() + line.len() };
+            outline.parts.push(Part { kind, text: &text[start..end], at, is_setup });
+            (at, start) = (at.after(&text[start..end]), end);
         }
-        // Variables are fields if a member follows them before any other statement.
-        let first_statement = parts.iter().position(|(part, _)| *part == Part::Statement).unwrap_or(parts.len());
-        let last_member = parts[..first_statement].iter().rposition(|(part, _)| *part == Part::Member).unwrap_or(0);
-        for (part, _) in parts[..last_member].iter_mut().filter(|(part, _)| *part == Part::Variables) {
-            *part = Part::Member;
+        for (index, token) in self.tokens.iter().enumerate() {
+            outline.tokens.push(token.text);
+            if self.is_name_at(index) && (index == 0 || self.token(index - 1).text != ".") {
+                if self.is_declared_at(index) { &mut outline.declared } else { &mut outline.mentioned }
+                    .push(token.text);
+            }
         }
-        let names = (0..self.tokens.len())
-            .filter(|index| self.is_name_at(*index) && (*index == 0 || self.token(index - 1).text != "."));
-        let (declared, mentioned): (Vec<usize>, Vec<usize>) = names.partition(|index| self.is_declared_at(*index));
-        let texts = |indexes: Vec<usize>| indexes.into_iter().map(|index| self.token(index).text).collect();
-        Ok(Outline {
-            parts,
-            imports,
-            tokens: texts((0..self.tokens.len()).collect()),
-            declared: texts(declared),
-            mentioned: texts(mentioned),
-        })
+        Ok(())
     }
 
-    fn part(&mut self) -> Parsed<Part> {
+    /// It begins at the byte `first` of the text.
+    fn part(&mut self, text: &'a str, first: usize) -> Parsed<PartKind<'a>> {
         let (start, is_block) = (self.next, self.peek(0) == "synchronized" && self.peek(1) == "(");
         let modifiers = self.modifiers()?;
         if self.begins_class() {
-            let is_static = modifiers.is_static;
-            return self.class(modifiers).map(|_| Part::Class { is_static });
+            let (head, is_static) = (&text[first..self.token(self.next).start], modifiers.is_static);
+            let name = self.peek(1 + usize::from(self.peek(0) == "@"));
+            let is_main = |member: &Member| matches!(member, Member::Method(method) if &*method.name == "main");
+            return Ok(PartKind::Class {
+                name,
+                head,
+                is_static,
+                has_main: self.class(modifiers)?.members.iter().any(is_main),
+            });
         }
         let is_method =
             self.after_type(self.next).is_some_and(|end| self.is_name_at(end) && self.token(end + 1).text == "(");
@@ -110,11 +154,11 @@ impl<'a> Parser<'a> {
         let has_field_modifier = self.tokens[start..self.next].iter().any(|token| token.text == "volatile");
         self.next = start;
         if (is_member || has_field_modifier) && !is_block {
-            self.member(&mut ClassDeclaration::default(), &[]).map(|()| Part::Member)
+            self.member(&mut ClassDeclaration::default(), &[]).map(|()| PartKind::Member)
         } else {
             self.statement().map(|statement| match statement.kind {
-                StatementKind::Variables(all) if all.iter().all(|one| one.declared.is_some()) => Part::Variables,
-                _ => Part::Statement,
+                StatementKind::Variables(all) if all.iter().all(|one| one.declared.is_some()) => PartKind::Variables,
+                _ => PartKind::Statement,
             })
         }
     }

@@ -6,7 +6,7 @@ use crate::java::bytecode::{Operator, Primitive, Value};
 
 pub type Name = Rc<str>;
 
-/// Both count from 1.
+/// Both count from 1. The column is 0 in code that was supplied to a fragment.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Position {
     pub line: u32,
@@ -39,6 +39,8 @@ pub struct Modifiers {
     /// The member is implied, and has no source lines.
     pub is_implied: bool,
     pub annotations: Vec<TypeName>,
+    /// The value of `@steplog.Removed`.
+    pub replacement: Option<Name>,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -304,6 +306,16 @@ pub enum LambdaBody {
         has_result: bool,
         is_void: bool,
     },
+}
+
+impl Position {
+    /// The end of a text that begins here.
+    pub fn after(self, text: &str) -> Position {
+        text.chars().fold(self, |at, c| match c {
+            '\n' => Position { line: at.line + 1, column: 1 },
+            _ => Position { column: at.column + 1, ..at },
+        })
+    }
 }
 
 impl TypeName {

@@ -108,6 +108,9 @@ impl Parser<'_> {
                     self.next += 1;
                     modifiers.annotations.push(TypeName::Named { at: self.at(), path: self.path()?, arguments: None });
                     if self.peek(0) == "(" {
+                        if self.token(self.next - 1).text == "Removed" {
+                            modifiers.replacement = Some(self.peek(1).trim_matches('"').into());
+                        }
                         self.next = self.after_parentheses(self.next);
                     }
                     continue;

@@ -1,0 +1,66 @@
+//! Rewrites the calls of a method that the library has removed.
+
+use serde::Serialize;
+
+use super::fragment::{Listing, words};
+use super::syntax;
+use super::syntax::tree::{Expression, ExpressionKind, Position};
+
+/// The text is parsed again for each.
+const CALLS_MAX: usize = 40;
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub(crate) struct Correction {
+    /// The new form of one call, such as `poll(Duration.ofMillis(100))`.
+    pub code: String,
+    /// The whole [`super::Source::text`], with every call of the method corrected.
+    pub text: String,
+}
+
+/// The correction for each of the calls, which are in the order of the text.
+pub(super) fn correct(listing: &Listing<'_>, replacement: &str, calls: &[Position]) -> Vec<Option<Correction>> {
+    let (mut text, mut codes) = (listing.source.text.clone(), Vec::new());
+    // From the last, so that the positions of the others stay valid.
+    for at in calls.iter().take(CALLS_MAX).rev() {
+        let found =
+            syntax::call_at(&text, *at).and_then(|(bytes, arguments)| Some((bytes, fill(replacement, &arguments)?)));
+        codes.push(found.map(|(bytes, code)| {
+            text.replace_range(bytes, &code);
+            code
+        }));
+    }
+    if !listing.outline.lacks_imports() {
+        let head = listing.outline.parts.iter().filter(|part| !part.is_setup).take_while(|part| part.class().is_none());
+        let end: usize = head.map(|part| part.text.len()).sum();
+        let imports = listing.imports(words(replacement).collect(), &[]);
+        if !imports.is_empty() {
+            text.insert_str(end, &format!("\n{}", imports.trim_end()));
+        }
+    }
+    codes.into_iter().rev().map(|code| Some(Correction { code: code?, text: text.clone() })).collect()
+}
+
+/// `None` if an argument with an effect would be evaluated twice.
+fn fill(replacement: &str, arguments: &[(Expression, &str)]) -> Option<String> {
+    let mut pieces = replacement.split('$');
+    let mut code = pieces.next()?.to_string();
+    for piece in pieces {
+        let (number, rest) = piece.split_at_checked(1)?;
+        let (argument, text) = arguments.get(number.parse::<usize>().ok()?.checked_sub(1)?)?;
+        let is_plain = argument.path().is_some();
+        if replacement.matches(&format!("${number}")).count() > 1 && has_effect(argument) {
+            return None;
+        }
+        code.extend(if rest.starts_with('.') && !is_plain { ["(", text, ")", rest] } else { ["", text, "", rest] });
+    }
+    Some(code)
+}
+
+fn has_effect(expression: &Expression) -> bool {
+    match &expression.kind {
+        ExpressionKind::New(creation) => creation.arguments.iter().any(has_effect),
+        ExpressionKind::Constant(_) => false,
+        _ => expression.path().is_none(),
+    }
+}

@@ -1,0 +1,69 @@
+//! Finds the blocks of a page whose classes another block uses, and reduces them to those classes.
+
+use super::syntax::{Outline, PartKind};
+use super::{Library, Source};
+use crate::sorting::SharedSort;
+
+/// The indexes of those `others` that declare a class which `first` needs, directly or through another: by
+/// identifier, or by its name in a string literal. The earliest of several with one class name wins.
+pub(crate) fn needed_sources(first: &Source, others: &[Source]) -> Vec<usize> {
+    let Ok(first) = Outline::of(first) else { return Vec::new() };
+    let others: Vec<Outline<'_>> = others.iter().map(|other| Outline::of(other).unwrap_or_default()).collect();
+    let (mut needed, mut pending, mut known) = (Vec::new(), vec![&first], Vec::from_iter(first.classes()));
+    while let Some(user) = pending.pop() {
+        for (index, other) in others.iter().enumerate() {
+            for class in other.classes() {
+                if !known.contains(&class) && uses(user, class) {
+                    known.push(class);
+                    if !needed.contains(&index) {
+                        needed.push(index);
+                        pending.push(other);
+                    }
+                }
+            }
+        }
+    }
+    needed.shared_sort();
+    needed
+}
+
+fn uses(user: &Outline<'_>, class: &str) -> bool {
+    user.tokens.iter().any(|token| token.trim_matches('"').rsplit('.').next() == Some(class)) && !user.declares(class)
+}
+
+/// Leaves the listings after the first with only their classes, and without those that would hide another.
+pub(super) fn keep_classes(outlines: &mut [Outline<'_>], library: &Library) {
+    for index in 1..outlines.len() {
+        let (earlier, [outline, ..]) = outlines.split_at_mut(index) else { continue };
+        let first = &earlier[0];
+        // A text may quote Kafka's `Partitioner`, or have an example class that is called `Producer`.
+        let hides = |name: &str, text: &str| {
+            earlier.iter().any(|other| other.classes().any(|class| class == name))
+                || (first.lacks_imports()
+                    && library.packages_with(name).next().is_some()
+                    && (text.starts_with("interface") || first.has(&[name, "<"])))
+        };
+        if outline.is_fragment() {
+            outline.parts.iter_mut().for_each(|part| part.is_setup = true);
+        }
+        outline.parts.retain(|part| match part.kind {
+            PartKind::Class { name, head, .. } => !hides(name, &part.text[head.len()..]),
+            kind => matches!(kind, PartKind::Package | PartKind::Import),
+        });
+        if outline.package.is_none() {
+            let expected = outline.classes().find_map(|class| expected_package(first, class));
+            outline.package = expected.or_else(|| first.package.clone());
+        }
+    }
+}
+
+/// Listings often leave out the package that an import or a string names.
+fn expected_package(user: &Outline<'_>, class: &str) -> Option<String> {
+    let imported = user.imports.iter().map(|import| import.path.join("."));
+    let quoted = user.tokens.iter().filter_map(|token| token.strip_prefix('"')?.strip_suffix('"')).map(String::from);
+    let is_name = |part: &str| part.starts_with(char::is_alphabetic) && part.chars().all(char::is_alphanumeric);
+    imported.chain(quoted).find_map(|name| {
+        let package = name.strip_suffix(class)?.strip_suffix('.')?;
+        package.split('.').all(is_name).then(|| package.to_string())
+    })
+}

@@ -1,0 +1,237 @@
+//! Describes the threads and their variables. Java code such as `toString` runs on a clone of the machine.
+
+use serde::Serialize;
+
+use super::interpreter::Slice;
+use super::{Caller, Clock, Data, Host, Location, Machine, STOPS_MAX, Stream, Thread};
+use crate::java::bytecode::{Address, DebugVariable, Element, Primitive, Value};
+
+const VALUE_CHARS_MAX: usize = 200;
+/// How deep it shows arrays and fields within each other.
+const DEPTH_MAX: usize = 3;
+const CALL_INSTRUCTIONS_MAX: u64 = 150_000;
+const INSTRUCTIONS_MAX: u64 = 1_500_000;
+const ELLIPSIS: &str = "…";
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct ThreadState {
+    /// As [`Caller::thread`].
+    pub number: u32,
+    pub name: String,
+    /// The innermost visible line.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub line: Option<Location>,
+    /// Whether it made the last stop.
+    pub is_current: bool,
+    /// Whether it has used up its stops, until it next waits.
+    pub skips_lines: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub wait: Option<BlockedCall>,
+    /// Of the frame of `line`: the locals in the order of their declaration, and then the fields.
+    pub variables: Vec<Variable>,
+}
+
+/// The library method in which a thread is parked. For a monitor it is `Object` and `synchronized`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct BlockedCall {
+    pub class: String,
+    pub method: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub until_us: Option<u64>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub(crate) struct Variable {
+    pub name: String,
+    pub value: String,
+}
+
+struct NoHost;
+
+impl Host for NoHost {
+    fn print(&mut self, _: Stream, _: &str) {}
+
+    fn call(&mut self, _: &str, _: Vec<Data>, _: Caller) -> Data {
+        Data::Null
+    }
+}
+
+struct Inspector<'a> {
+    machine: &'a Machine,
+    /// Where calls run.
+    clone: Machine,
+    /// The thread on whose behalf they do, so that they can enter its monitors.
+    number: usize,
+    instructions: u64,
+}
+
+impl Machine {
+    /// The live threads, `main` first.
+    pub fn threads(&self) -> Vec<ThreadState> {
+        let clone = Machine { stops_at_lines: false, ..self.clone() };
+        let mut inspector = Inspector { machine: self, clone, number: 0, instructions: 0 };
+        let live =
+            self.threads.iter().enumerate().filter(|(_, thread)| self.exit.is_none() && !thread.frames.is_empty());
+        let state = |(number, thread): (usize, &Thread)| {
+            inspector.number = number;
+            let name = match thread.object {
+                Some(object) => inspector.call(self.code.known.thread_name, object)?,
+                None => (number == 0).then(|| "main".to_string())?,
+            };
+            Some(ThreadState {
+                number: number as u32,
+                name,
+                line: thread.location(&self.code),
+                is_current: self.current == Some(number),
+                skips_lines: thread.stops == STOPS_MAX,
+                wait: thread.is_parked.then(|| self.wait(thread)),
+                variables: inspector.variables(thread).unwrap_or_default(),
+            })
+        };
+        live.filter_map(state).collect()
+    }
+
+    fn wait(&self, thread: &Thread) -> BlockedCall {
+        let functions = thread.frames.iter().rev().filter_map(|frame| self.code.functions.get(frame.function as usize));
+        let called =
+            functions.take_while(|function| function.origin.is_none()).filter_map(|one| one.name.as_ref()).last();
+        let (class, method) = called.cloned().unwrap_or_else(|| ("Object".into(), "synchronized".into()));
+        BlockedCall { class, method, until_us: thread.runs_at_us }
+    }
+}
+
+impl Inspector<'_> {
+    fn variables(&mut self, thread: &Thread) -> Option<Vec<Variable>> {
+        let Machine { code, heap, statics, .. } = self.machine;
+        let (frame, function) = thread.visible_frame(code)?;
+        let origin = function.origin.as_ref()?;
+        let (mut declared, mut next) = (Vec::new(), frame.line.variable);
+        while let Some(local) = next.and_then(|index| origin.variables.get(usize::from(index))) {
+            next = if let Address::Local { previous, .. } = local.address { previous } else { None };
+            declared.push(local);
+        }
+        declared.reverse();
+        let locals = declared.len();
+        declared.extend(&code.classes.get(origin.class as usize)?.variables);
+        let local = |slot: u16| thread.stack.get(frame.base as usize + usize::from(slot)).copied();
+        let variable = |(index, DebugVariable { name, primitive, address }): (usize, &&DebugVariable)| {
+            let value = match *address {
+                Address::Local { slot, .. } => local(slot)?,
+                Address::Field(slot) => heap.get(local(origin.this?)?).ok()?.content.get(slot.into())?,
+                // A static initializer has probably not reached a field that still has its initial value.
+                Address::Static(index) => *statics
+                    .get(index as usize)
+                    .filter(|value| !function.is_initializer || code.statics.get(index as usize) != Some(value))?,
+            };
+            let is_hidden = index >= locals && declared[..locals].iter().any(|local| local.name == *name);
+            (value != Value::Unset && !name.is_empty()).then(|| Variable {
+                name: if is_hidden { format!("this.{name}") } else { name.clone() },
+                value: shortened(self.show(value, *primitive, 0)),
+            })
+        };
+        Some(declared.iter().enumerate().filter_map(variable).collect())
+    }
+
+    fn show(&mut self, value: Value, primitive: Option<Primitive>, depth: usize) -> String {
+        match (value, primitive) {
+            (Value::Int(number), Some(Primitive::Boolean)) => (number != 0).to_string(),
+            (Value::Int(unit), Some(Primitive::Char)) => quoted('\'', &[unit as u16]),
+            (Value::Int(number), _) => number.to_string(),
+            (Value::Long(number), _) => number.to_string(),
+            (Value::Null | Value::Unset, _) => "null".into(),
+            _ => self.show_in_java(value, depth).unwrap_or_else(|| ELLIPSIS.into()),
+        }
+    }
+
+    fn show_in_java(&mut self, value: Value, depth: usize) -> Option<String> {
+        let Machine { code, heap, .. } = self.machine;
+        let object = match value {
+            Value::Float(_) => return self.call(code.known.float_text, value),
+            Value::Double(_) => return self.call(code.known.double_text, value),
+            _ => heap.get(value).ok()?,
+        };
+        let class = code.classes.get(object.class as usize)?;
+        let mut items: Vec<(String, usize, Option<Primitive>)> = Vec::new();
+        let (open, close) = match (class.element, &class.label) {
+            _ if object.class == code.known.string => return Some(quoted('"', heap.chars(value).ok()?)),
+            (None, None) => return self.call(code.known.object_text, value),
+            (Some(element), _) => {
+                let primitive = if let Element::Primitive(primitive) = element { Some(primitive) } else { None };
+                items.extend(
+                    (0..object.content.len().min(VALUE_CHARS_MAX)).map(|index| (String::new(), index, primitive)),
+                );
+                ("[".to_string(), "]")
+            }
+            (None, Some(label)) => {
+                for DebugVariable { name, primitive, address } in &class.variables {
+                    if let Address::Field(slot) = address {
+                        items.push((format!("{name}="), usize::from(*slot), *primitive));
+                    }
+                }
+                if items.is_empty() { (label.clone(), "") } else { (format!("{label}{{"), "}") }
+            }
+        };
+        let mut text = open;
+        for (position, (label, index, primitive)) in items.into_iter().enumerate() {
+            text += if position > 0 { ", " } else { "" };
+            if depth == DEPTH_MAX || text.len() > VALUE_CHARS_MAX {
+                text += ELLIPSIS;
+                break;
+            }
+            text.extend([label, self.show(object.content.get(index)?, primitive, depth + 1)]);
+        }
+        Some(text + close)
+    }
+
+    /// The string that a function of `steplog.Debugger` returns. `None` for null, and if it blocks, throws or takes long.
+    fn call(&mut self, function: u32, argument: Value) -> Option<String> {
+        let code = &self.machine.code;
+        let object = self.machine.threads.get(self.number)?.object;
+        let mut thread = Thread { stack: vec![argument], object, ..Thread::default() };
+        thread.enter(code, function).ok()?;
+        let limit = INSTRUCTIONS_MAX.min(self.instructions + CALL_INSTRUCTIONS_MAX);
+        // An earlier call may have dropped the last reference to an object that is still to be shown.
+        self.clone.heap.keep_garbage();
+        while !thread.frames.is_empty() {
+            if thread.is_parked
+                || self.clone.exit.take().is_some()
+                || (self.instructions >= limit && function == code.known.object_text)
+            {
+                return None;
+            }
+            let (now, mut host) = (Clock { us: self.machine.busy_until_us, epoch_ms: 0 }, NoHost);
+            let mut slice = Slice::new(&mut self.clone, code, &mut thread, self.number as u32, now, &mut host);
+            let outcome = slice.run();
+            self.instructions += slice.instructions;
+            outcome.ok()?;
+        }
+        self.clone.heap.text(thread.stack.pop()?).ok()
+    }
+}
+
+fn quoted(quote: char, units: &[u16]) -> String {
+    let mut text = String::from(quote);
+    for c in char::decode_utf16(units.iter().copied().take(2 * VALUE_CHARS_MAX)) {
+        match c.unwrap_or(char::REPLACEMENT_CHARACTER) {
+            '\n' => text += "\\n",
+            '\t' => text += "\\t",
+            c if c == quote || c == '\\' => text.extend(['\\', c]),
+            c if c < ' ' => text += &format!("\\u{:04x}", c as u32),
+            c => text.push(c),
+        }
+    }
+    text.push(quote);
+    text
+}
+
+fn shortened(text: String) -> String {
+    match text.chars().nth(VALUE_CHARS_MAX) {
+        Some(_) => text.chars().take(VALUE_CHARS_MAX - 1).collect::<String>() + ELLIPSIS,
+        None => text,
+    }
+}
