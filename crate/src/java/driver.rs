@@ -34,7 +34,9 @@ pub(crate) struct Library {
 }
 
 /// Chooses the context of a fragment by what it uses.
-type Customs<'a> = &'a dyn Fn(&Outline<'_>) -> Context;
+pub(super) type Customs<'a> = &'a dyn Fn(&Outline<'_>) -> Context;
+
+type Backend<'a> = dyn FnMut(&[&Unit]) -> Result<(), Vec<Error>> + 'a;
 
 pub(crate) struct Compiled {
     /// Absent if the first source has neither a `main` nor statements of its own.
@@ -55,27 +57,43 @@ impl Library {
         Ok(library)
     }
 
-    /// The packages that have a public class of this name.
+    /// The package and name of each top-level class that a program can use.
+    pub fn public_classes(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.units.iter().filter(|unit| unit.package != INTERNAL_PACKAGE).flat_map(|unit| {
+            let public = unit.classes.iter().filter(|class| class.modifiers.access == Access::Public);
+            public.map(|class| (unit.package.as_str(), &*class.name))
+        })
+    }
+
     pub(super) fn packages_with(&self, name: &str) -> impl Iterator<Item = &str> {
-        let has_class = move |unit: &&Unit| {
-            unit.package != INTERNAL_PACKAGE
-                && unit.classes.iter().any(|class| &*class.name == name && class.modifiers.access == Access::Public)
-        };
-        self.units.iter().filter(has_class).map(|unit| unit.package.as_str())
+        self.public_classes().filter(move |(_, class)| *class == name).map(|(package, _)| package)
     }
 
     /// Only the first source is a program. Of the others only the classes count, whatever their packages.
     pub fn compile(&self, sources: &[Source], customs: Customs<'_>) -> Result<Compiled, Vec<CompileError>> {
+        let mut code = None;
+        let files =
+            self.translate(sources, customs, &mut |units| compiler::compile(units, sources).map(|found| code = found))?;
+        Ok(Compiled { code, files })
+    }
+
+    /// Completes the sources to files, and returns those. `compile` gets their trees after the library's.
+    pub(super) fn translate(
+        &self,
+        sources: &[Source],
+        customs: Customs<'_>,
+        compile: &mut Backend<'_>,
+    ) -> Result<Vec<Source>, Vec<CompileError>> {
         let mut outlines =
             all(self.units.len(), sources.iter().map(Outline::of)).map_err(|errors| self.report(errors, &[]))?;
         dependencies::keep_classes(&mut outlines, self);
         let listing = |(source, outline)| Listing { source, outline, outlines: &outlines, library: self };
         let listings: Vec<Listing<'_>> = sources.iter().zip(&outlines).map(listing).collect();
         let completed: Vec<Completed> = listings.iter().map(|one| one.complete(customs(one.outline))).collect();
-        let code = all(self.units.len(), completed.iter().map(|one| syntax::parse(&one.file.text, &one.origins)))
-            .and_then(|units| compiler::compile(&Vec::from_iter(self.units.iter().chain(&units)), sources))
+        all(self.units.len(), completed.iter().map(|one| syntax::parse(&one.file.text, &one.origins)))
+            .and_then(|units| compile(&Vec::from_iter(self.units.iter().chain(&units))))
             .map_err(|errors| self.report(errors, &listings))?;
-        Ok(Compiled { code, files: completed.into_iter().map(|one| one.file).collect() })
+        Ok(completed.into_iter().map(|one| one.file).collect())
     }
 
     fn report(&self, mut errors: Vec<Error>, listings: &[Listing<'_>]) -> Vec<CompileError> {

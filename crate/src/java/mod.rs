@@ -6,6 +6,7 @@
 mod arithmetic;
 mod bytecode;
 mod compiler;
+mod completion;
 mod correction;
 mod dependencies;
 mod driver;
@@ -16,6 +17,7 @@ mod syntax;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::bytecode::Bytecode;
+pub(crate) use self::completion::Completion;
 pub(crate) use self::correction::Correction;
 pub(crate) use self::dependencies::needed_sources;
 pub(crate) use self::driver::{CompileError, Compiled, Library};

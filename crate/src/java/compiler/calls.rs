@@ -12,6 +12,7 @@ use super::types::Type;
 use super::variables::Qualifier;
 use super::{Checked, Compiler};
 use crate::java::bytecode::{Native, Op, Value};
+use crate::java::completion::CURSOR;
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
 use crate::message::message;
 
@@ -68,6 +69,11 @@ impl<'a> Compiler<'a> {
         match &expression.kind {
             Kind::Call { name, .. } if matches!(&**name, "this" | "super") => {
                 self.error(at, message!("java-misplaced", word = format!("{name}(…)")))
+            }
+            Kind::Call { receiver, name, .. } if &**name == CURSOR && self.completions.is_some() => {
+                let receiver = receiver.as_ref().map(|receiver| self.qualifier(receiver)).transpose()?;
+                self.completions = Some(self.names_at_cursor(receiver));
+                self.error(at, message!("java-not-a-value"))
             }
             Kind::Call { receiver, type_arguments, name, arguments } => {
                 let receiver = match receiver {

@@ -8,6 +8,7 @@ use super::symbols::{ClassId, Field, MethodId, Place};
 use super::types::Type;
 use super::{Checked, Compiler};
 use crate::java::bytecode::{Address, DebugVariable, Op};
+use crate::java::completion::CURSOR;
 use crate::java::syntax::tree::*;
 use crate::message::message;
 
@@ -194,6 +195,7 @@ impl<'a> Compiler<'a> {
 
     /// The variables with these names, and those that the local classes with these names need.
     pub(super) fn captured_locals(&self, mentioned: &[Name]) -> Vec<Local> {
+        let has_cursor = mentioned.iter().any(|name| &**name == CURSOR);
         let classes =
             self.scope.place.types.iter().filter(|(name, _)| mentioned.contains(name)).filter_map(|(_, of)| of.class());
         let ancestors = classes.flat_map(|class| &self.symbols.classes[class].ancestors);
@@ -202,7 +204,7 @@ impl<'a> Compiler<'a> {
         self.scope
             .locals
             .iter()
-            .filter(|local| mentioned.contains(&local.name) || needed.contains(&local.variable))
+            .filter(|local| has_cursor || mentioned.contains(&local.name) || needed.contains(&local.variable))
             .cloned()
             .collect()
     }

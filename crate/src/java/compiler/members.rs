@@ -29,7 +29,7 @@ impl Symbols<'_> {
         }
     }
 
-    fn owners(&self, of: &Type) -> Vec<ClassId> {
+    pub fn owners(&self, of: &Type) -> Vec<ClassId> {
         self.bounds(of).iter().filter_map(Type::class).flat_map(|class| self.classes[class].ancestors.clone()).collect()
     }
 

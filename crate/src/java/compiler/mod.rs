@@ -6,6 +6,7 @@
 mod calls;
 mod classes;
 mod code;
+mod completion;
 mod conversions;
 mod exceptions;
 mod expressions;
@@ -31,6 +32,7 @@ use self::scope::{Scope, VariableState};
 use self::symbols::{ClassId, FieldId, MethodId, Symbols};
 use self::types::Type;
 use super::bytecode::{Bytecode, Known, Op, Primitive};
+use super::completion::Completion;
 use super::syntax::tree::{Access, ClassDeclaration, Constant, Name, Position, Unit};
 use super::{INTERNAL_PACKAGE, Source};
 use crate::message::{Message, message};
@@ -39,12 +41,19 @@ use crate::ordered::BTreeMap;
 /// The last of `units` are those of `files`. The first file's `main` starts the program, if it has one.
 pub(super) fn compile(units: &[&Unit], files: &[Source]) -> Result<Option<Bytecode>, Vec<Error>> {
     let no_members = ClassDeclaration::default();
-    let symbols = Symbols::new(units, units.len() - files.len(), &no_members).map_err(|error| vec![error])?;
-    let mut compiler = Compiler::new(symbols, files);
+    let mut compiler = Compiler::new(units, files, &no_members)?;
     match compiler.program() {
         Ok(program) if compiler.errors.is_empty() => Ok(program),
         outcome => Err(compiler.errors.into_iter().chain(outcome.err()).collect()),
     }
+}
+
+/// What can stand where the code calls [`super::completion::CURSOR`].
+pub(super) fn complete(units: &[&Unit], files: &[Source]) -> Result<Vec<Completion>, Vec<Error>> {
+    let no_members = ClassDeclaration::default();
+    let mut compiler = Compiler { completions: Some(Vec::new()), ..Compiler::new(units, files, &no_members)? };
+    compiler.compile_reachable();
+    Ok(compiler.completions.unwrap_or_default())
 }
 
 #[derive(Debug)]
@@ -86,13 +95,16 @@ struct Compiler<'a> {
     depth: usize,
     /// The classes of the program that are still to be checked.
     unchecked: Vec<ClassId>,
+    /// Present if it compiles only to find these.
+    completions: Option<Vec<Completion>>,
 }
 
 impl<'a> Compiler<'a> {
-    fn new(symbols: Symbols<'a>, files: &'a [Source]) -> Compiler<'a> {
+    fn new(units: &'a [&Unit], files: &'a [Source], no_members: &'a ClassDeclaration) -> Result<Self, Vec<Error>> {
+        let symbols = Symbols::new(units, units.len() - files.len(), no_members).map_err(|error| vec![error])?;
         // Without a program it checks the whole library.
         let is_checked = |class: &ClassId| files.is_empty() || !symbols.is_library_class(*class);
-        Compiler {
+        Ok(Compiler {
             files: files.iter().map(|file| (file, file.last_line())).collect(),
             errors: Vec::new(),
             unchecked: (0..symbols.classes.len()).filter(is_checked).collect(),
@@ -104,7 +116,8 @@ impl<'a> Compiler<'a> {
             constants: BTreeMap::new(),
             targets: 0,
             depth: 0,
-        }
+            completions: None,
+        })
     }
 
     fn file(&self, unit: usize) -> Option<&(&'a Source, u32)> {
@@ -119,7 +132,7 @@ impl<'a> Compiler<'a> {
     }
 
     fn compile_reachable(&mut self) {
-        loop {
+        while self.completions.as_ref().is_none_or(Vec::is_empty) {
             while let Some(class) = self.unchecked.pop() {
                 self.check_class(class);
             }

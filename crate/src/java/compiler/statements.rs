@@ -63,7 +63,11 @@ impl<'a> Compiler<'a> {
             if !all.completes {
                 return self.error(statement.at, message!("java-unreachable"));
             }
-            let Flow { code, completes } = self.statement(statement)?;
+            let Flow { code, completes } = match self.statement(statement) {
+                // The cursor may be in a later statement.
+                Err(_) if self.completions.is_some() => continue,
+                flow => flow?,
+            };
             all = Flow { code: all.code.then(code), completes };
         }
         Ok(all)

@@ -9,6 +9,7 @@ mod statements;
 pub(super) mod tree;
 mod types;
 
+pub(super) use self::lexer::is_word;
 pub(crate) use self::outline::Outline;
 pub(super) use self::outline::{Part, PartKind};
 
@@ -70,6 +71,22 @@ pub(super) fn call_at(source: &str, at: Position) -> Option<(Range<usize>, Vec<(
     };
     let arguments = parser.enclosed("(", ")", argument).ok()?;
     Some((start..parser.end(), arguments.into_iter().map(|(value, bytes)| (value, &source[bytes])).collect()))
+}
+
+/// What closes the open brackets of an unfinished text. `None` unless it has that token outside comments and strings.
+pub(super) fn closers(source: &str, token: &str) -> Option<String> {
+    let (tokens, mut open, mut before) = (lexer::tokens(source, 1).ok()?, Vec::new(), "");
+    for Token { text, .. } in &tokens {
+        match *text {
+            "(" => open.push(")"),
+            "[" => open.push("]"),
+            "{" => open.push(if before == "try" { ";} finally {}" } else { ";}" }),
+            ")" | "]" | "}" => drop(open.pop()),
+            _ => {}
+        }
+        before = text;
+    }
+    tokens.iter().any(|one| one.text == token).then(|| open.into_iter().rev().collect())
 }
 
 struct Parser<'a> {

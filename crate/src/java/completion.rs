@@ -1,0 +1,69 @@
+//! Completion for an editor. It puts a call of [`CURSOR`] at the cursor, repairs the code around it, and compiles that.
+
+use serde::Serialize;
+
+use super::driver::Customs;
+use super::syntax::{self, Outline};
+use super::{Library, Source, compiler};
+use crate::sorting::SharedSort;
+
+pub(super) const CURSOR: &str = "$cursor";
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub(crate) struct Completion {
+    pub label: String,
+    /// A method's signature, a variable's type, or a class's package.
+    pub detail: String,
+    pub kind: CompletionKind,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub(crate) enum CompletionKind {
+    Method,
+    Field,
+    Class,
+    Variable,
+}
+
+impl Library {
+    /// What can replace the word at an offset into the first text, in UTF-16 units. Sorted, and not filtered by that word.
+    pub fn complete(&self, sources: &[Source], customs: Customs<'_>, offset: usize) -> Vec<Completion> {
+        let Some(Source { text, .. }) = sources.first() else { return Vec::new() };
+        let mut units = 0;
+        let is_after = |c: char| {
+            units += c.len_utf16();
+            units > offset
+        };
+        let (before, after) = text.split_at(text.find(is_after).unwrap_or(text.len()));
+        let (before, after) = (before.trim_end_matches(syntax::is_word), after.trim_start_matches(syntax::is_word));
+        let head = format!("{before}{CURSOR}{}", if after.starts_with('(') { "" } else { "()" });
+        let Some(closers) = syntax::closers(&head, CURSOR) else { return Vec::new() };
+        let (line, rest) = after.split_at(after.find('\n').unwrap_or(after.len()));
+        let statement = closers.split(';').next().unwrap_or_default();
+        let (mut sources, mut found) = (sources.to_vec(), Vec::new());
+        for tail in [after.into(), format!("{line};{rest}"), format!("{statement};{rest}"), format!("{closers};")] {
+            sources[0].text = head.clone() + &tail;
+            if Outline::of(&sources[0]).is_ok() {
+                self.translate(&sources, customs, &mut |units| {
+                    compiler::complete(units, &sources).map(|all| found = all)
+                })
+                .ok();
+                break;
+            }
+        }
+        if !before.trim_end().ends_with('.') {
+            let class = |(package, name): (&str, &str)| Completion {
+                label: name.into(),
+                detail: package.into(),
+                kind: CompletionKind::Class,
+            };
+            found.extend(self.public_classes().map(class));
+        }
+        found.shared_sort();
+        found.dedup();
+        found
+    }
+}
