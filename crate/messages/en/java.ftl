@@ -19,7 +19,8 @@ java-a-name = a name
 java-a-type = a type
 java-a-class = a class, an interface, an enum or a record
 java-an-expression = an expression
-java-ellipsis = `...` stands for code that was left out: write that code
+java-ellipsis = `...` stands for code that was left out: write that code, or remove the dots
+java-line-numbers = the lines begin with line numbers: remove them
 java-not-a-statement = this is not a statement: assign its value, or remove it
 java-declaration-needs-braces = a declaration needs braces around it here
 java-too-deep = this code is nested or chained more than { $limit } levels deep: split it up
@@ -28,7 +29,11 @@ java-too-complex = this code is too large or too complex for steplog's Java comp
 ## Names
 
 java-unknown-class = cannot find the class `{ $name }`. If it is a library's, steplog's Java interpreter does not have it
-java-unsupported-class = steplog's Java interpreter does not have `{ $name }`. It has kafka-clients and the core of the JDK, but no Spring, Streams, Avro, JSON, JDBC, files or reflection. Run such code on a JVM, and watch it with `steplog lab --listen`
+java-unsupported-class = steplog's Java interpreter does not have `{ $name }`. It has kafka-clients and the core of the JDK. Run other code on a JVM, and watch it with `steplog lab --listen`
+java-foreign = `{ $name }` needs { $library }, which steplog's Java interpreter does not have. Run this code on a JVM, and watch it with `steplog lab --listen`
+java-reflection = reflection
+java-files-and-sockets = file or socket I/O
+java-or-missing = { $message }. If javac accepts this, steplog's Java interpreter lacks the method
 java-missing-import = cannot find the class `{ $name }`: add `import { $import };`
 java-unknown-variable = cannot find the variable `{ $name }`
 java-unknown-member = `{ $owner }` has no `{ $name }`

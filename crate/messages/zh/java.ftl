@@ -19,7 +19,8 @@ java-a-name = 名称
 java-a-type = 类型
 java-a-class = class、interface、enum 或 record
 java-an-expression = 表达式
-java-ellipsis = `...` 表示省略的代码：请把它补全
+java-ellipsis = `...` 表示省略的代码：请把它补全，或删除省略号
+java-line-numbers = 每行开头带有行号：请删除行号
 java-not-a-statement = 这不是语句：请把它的值赋给变量，或者删除它
 java-declaration-needs-braces = 这里的声明必须放在花括号中
 java-too-deep = 代码的嵌套或连写超过了 { $limit } 层：请把它拆开
@@ -28,7 +29,11 @@ java-too-complex = 这段代码对 steplog 的 Java 编译器来说过大或过�
 ## Names
 
 java-unknown-class = 找不到类 `{ $name }`。如果它来自某个类库，则 steplog 的 Java 解释器不提供这个类
-java-unsupported-class = steplog 的 Java 解释器不提供 `{ $name }`。它只有 kafka-clients 和 JDK 的核心部分，不包括 Spring、Streams、Avro、JSON、JDBC、文件和反射。这类代码请在 JVM 上运行，并用 `steplog lab --listen` 观察
+java-unsupported-class = steplog 的 Java 解释器不提供 `{ $name }`。它只有 kafka-clients 和 JDK 的核心部分。其他代码请在 JVM 上运行，并用 `steplog lab --listen` 观察
+java-foreign = `{ $name }` 依赖 { $library }，steplog 的 Java 解释器不提供它。请在 JVM 上运行这段代码，并用 `steplog lab --listen` 观察
+java-reflection = Java 反射
+java-files-and-sockets = I/O（文件或 socket）
+java-or-missing = { $message }。如果 javac 能编译这段代码，则是 steplog 的 Java 解释器缺少该方法
 java-missing-import = 找不到类 `{ $name }`：请加上 `import { $import };`
 java-unknown-variable = 找不到变量 `{ $name }`
 java-unknown-member = `{ $owner }` 没有 `{ $name }`

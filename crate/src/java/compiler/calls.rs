@@ -109,10 +109,15 @@ impl<'a> Compiler<'a> {
                 .find(|class| has(*class, &|access, _| access == Access::Public))
             {
                 Some(class) => Ok(Qualifier::Type(Type::raw(class))),
-                None => self.error(
-                    at,
-                    symbols.unknown_member(&place.class.map_or_else(|| symbols.object(), Type::raw), name, place),
-                ),
+                None => {
+                    let own = place.class.map_or_else(|| symbols.object(), Type::raw);
+                    self.error(
+                        at,
+                        symbols
+                            .missing_library(name, place)
+                            .unwrap_or_else(|| symbols.unknown_member(&own, name, place)),
+                    )
+                }
             },
         }
     }

@@ -2,6 +2,7 @@
 
 use super::code::{Code, code};
 use super::expressions::Typed;
+use super::foreign::or_missing;
 use super::output::Body;
 use super::scope::Local;
 use super::symbols::{ClassId, Field, MethodId, Place};
@@ -100,7 +101,10 @@ impl<'a> Compiler<'a> {
             && class.declaration.kind != ClassKind::Record
             && modifiers.annotations.iter().any(|one| one.is("Override"))
         {
-            return Err(place.error(*at, message!("java-overrides-nothing", method = text)));
+            return Err(place.error(
+                *at,
+                or_missing(message!("java-overrides-nothing", method = text), symbols.may_lack_members(method.owner)),
+            ));
         }
         for other in overridden {
             let (signature, declared) =

@@ -120,6 +120,11 @@ impl Symbols<'_> {
         methods.all(|other| self.overrides(method, other, class)).then(|| self.signature(method, &plain))
     }
 
+    /// Whether a member that it lacks here may exist on a JVM.
+    pub fn may_lack_members(&self, class: ClassId) -> bool {
+        self.classes[class].ancestors.iter().any(|one| *one != self.known.object && self.is_library_class(*one))
+    }
+
     pub fn unknown_member(&self, of: &Type, name: &Name, place: &Place) -> Message {
         let owner = self.text(&self.erasure(of));
         let owners = self.owners(of).into_iter().map(|owner| &self.classes[owner]);
@@ -134,12 +139,15 @@ impl Symbols<'_> {
         });
         let (usable, hidden): (Vec<_>, Vec<_>) =
             members.partition(|(_, access, owner)| self.is_accessible(*access, *owner, place));
-        let message = match self.erasure(of).class() {
-            _ if hidden.iter().any(|(known, _, owner)| *known == name && !self.is_library_class(*owner)) => {
-                return message!("java-private", name = &**name, owner);
-            }
-            Some(class) if self.is_library_class(class) => message!("java-unsupported-member", owner, name = &**name),
-            _ => message!("java-unknown-member", owner, name = &**name),
+        let class = self.erasure(of).class();
+        if hidden.iter().any(|(known, _, owner)| *known == name && !self.is_library_class(*owner)) {
+            return message!("java-private", name = &**name, owner);
+        } else if class.is_some_and(|class| self.classes[class].name == "java.lang.Class") {
+            return message!("java-foreign", name = format!("Class.{name}"), library = message!("java-reflection"));
+        }
+        let message = match class.is_some_and(|class| self.may_lack_members(class)) {
+            true => message!("java-unsupported-member", owner, name = &**name),
+            false => message!("java-unknown-member", owner, name = &**name),
         };
         message.suggesting(name, usable.iter().map(|(known, ..)| &***known).filter(|known| *known != &**name))
     }

@@ -10,6 +10,7 @@ mod completion;
 mod conversions;
 mod exceptions;
 mod expressions;
+mod foreign;
 mod functions;
 mod inference;
 mod lambdas;

@@ -1,11 +1,12 @@
 //! Finds the type that a name means at some place.
 
+use super::foreign::foreign_name;
 use super::symbols::{ClassId, Place, Symbols};
 use super::types::Type;
 use super::{Checked, Error};
 use crate::java::INTERNAL_PACKAGE;
 use crate::java::syntax::tree::*;
-use crate::message::message;
+use crate::message::{Message, message};
 
 impl Symbols<'_> {
     pub fn declared_type(&self, variable: &Variable, place: &Place) -> Checked<Type> {
@@ -156,17 +157,34 @@ impl Symbols<'_> {
         paths.filter_map(|path| self.find_qualified(path, place)).collect()
     }
 
+    /// The error for a name that is a missing library's, by the imports or by the name itself.
+    pub fn missing_library(&self, name: &str, place: &Place) -> Option<Message> {
+        let (first, imports) = (name.split('.').next()?, &self.units[place.unit].imports);
+        let is_missing = |path: &[Name]| self.find_qualified(path, place).is_none();
+        let single =
+            imports.iter().find(|one| !one.is_wildcard && one.path.last().is_some_and(|last| &**last == first));
+        if let Some(Import { path, .. }) = single {
+            let name = path.join(".") + &name[first.len()..];
+            return Some(foreign_name(&name).unwrap_or_else(|| message!("java-unsupported-class", name)));
+        }
+        // A wildcard brings in classes, and a static one members.
+        let is_class = first.starts_with(char::is_uppercase) && first.contains(char::is_lowercase);
+        let mut wildcards =
+            imports.iter().filter(|one| one.is_wildcard && one.is_static != is_class && is_missing(&one.path));
+        foreign_name(name).or_else(|| wildcards.find_map(|one| foreign_name(&(one.path.join(".") + ".*"))))
+    }
+
     pub fn unknown_class(&self, at: Position, path: &[Name], place: &Place) -> Error {
-        let imported =
-            self.single_import(&path[0], place).map(|import| [&import.path[..], &path[1..]].concat().join("."));
-        let importable =
-            self.top_level.get(&path[0]).into_iter().flatten().find(|class| self.is_visible(**class, place));
+        let is_visible = |class: &&ClassId| self.is_visible(**class, place);
+        let importable = self.top_level.get(&path[0]).into_iter().flatten().find(is_visible);
         let name = path.join(".");
-        let message = match (imported, importable) {
-            (Some(name), _) => message!("java-unsupported-class", name),
-            (None, Some(class)) if path.len() == 1 => {
-                message!("java-missing-import", name, import = self.classes[*class].name)
+        let message = match (importable, self.missing_library(&name, place)) {
+            (Some(class), _)
+                if self.find_simple(&path[0], place).is_none() && self.single_import(&path[0], place).is_none() =>
+            {
+                message!("java-missing-import", name = &*path[0], import = self.classes[*class].name)
             }
+            (_, Some(message)) => message,
             _ if path.len() > 1 => message!("java-unsupported-class", name),
             _ => {
                 let visible = self.classes.iter().enumerate().filter(|(class, _)| self.is_visible(*class, place));

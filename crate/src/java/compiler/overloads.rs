@@ -1,6 +1,7 @@
 //! Chooses among the methods of one name.
 
 use super::calls::Argument;
+use super::foreign::or_missing;
 use super::symbols::MethodId;
 use super::types::{Signature, Type};
 use super::{Checked, Compiler, Error};
@@ -75,15 +76,20 @@ impl<'a> Compiler<'a> {
             .iter()
             .map(|argument| argument.known_type().map_or_else(|| "lambda".into(), |of| self.symbols.text(of)));
         let found = found.collect::<Vec<_>>().join(", ");
-        self.error(
-            at,
-            message!("java-no-overload", found, methods = self.method_list(&candidates.methods, &candidates.receiver)),
-        )
+        let methods = self.method_list(&candidates.methods, &candidates.receiver);
+        let is_library =
+            candidates.methods.iter().any(|one| self.symbols.is_library_class(self.symbols.methods[*one].owner));
+        self.error(at, or_missing(message!("java-no-overload", found, methods), is_library))
     }
 
     fn method_list(&self, methods: &[MethodId], receiver: &Type) -> Message {
         const SHOWN_MAX: usize = 8;
-        let methods: Vec<_> = methods.iter().filter(|method| !self.symbols.methods[**method].is_removed()).collect();
+        let methods: Vec<_> = methods
+            .iter()
+            .filter(|method| {
+                !self.symbols.methods[**method].is_removed() && !self.symbols.methods[**method].is_unsupported()
+            })
+            .collect();
         let texts =
             methods.iter().take(SHOWN_MAX).map(|method| format!("`{}`", self.symbols.method_text(**method, receiver)));
         Message::list(texts.chain((methods.len() > SHOWN_MAX).then(|| "…".into())).map(Message::verbatim).collect())

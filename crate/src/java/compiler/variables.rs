@@ -71,7 +71,10 @@ impl<'a> Compiler<'a> {
         match &expression.kind {
             Kind::Name(name) => self.named(at, name)?.ok_or_else(|| {
                 let known = self.scope.locals.iter().map(|local| &*local.name);
-                self.scope.place.error(at, message!("java-unknown-variable", name = &**name).suggesting(name, known))
+                let unknown = || message!("java-unknown-variable", name = &**name).suggesting(name, known);
+                self.scope
+                    .place
+                    .error(at, self.symbols.missing_library(name, &self.scope.place).unwrap_or_else(unknown))
             }),
             Kind::Field(of, name) => match self.qualifier(of)? {
                 Qualifier::Type(of) => self.field_of_type(at, &of, name),

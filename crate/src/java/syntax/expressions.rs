@@ -194,11 +194,7 @@ impl Parser<'_> {
             _ if is_name => Kind::Name(text.into()),
             _ => {
                 self.next -= 1;
-                return Err(if text == "..." {
-                    self.error(message!("java-ellipsis"))
-                } else {
-                    self.expected(message!("java-an-expression"))
-                });
+                return Err(self.expected(message!("java-an-expression")));
             }
         };
         Ok(Expression { at, kind })

@@ -85,6 +85,7 @@ fn next_token(rest: &str, is_negated: bool) -> Result<(usize, TokenKind), Messag
             return Ok((symbol.map_or(1, str::len), TokenKind::Symbol));
         }
         _ if SINGLE_SYMBOLS.contains(first) => return Ok((1, TokenKind::Symbol)),
+        _ if "…⋯".contains(first) || rest.starts_with("。。") => return Err(message!("java-ellipsis")),
         _ => return Err(message!("java-illegal-character", found = first, code = format!("U+{:04X}", first as u32))),
     };
     Ok((length, TokenKind::Constant(constant)))

@@ -153,14 +153,22 @@ impl<'a> Parser<'a> {
         }
         let (error, before) = (self.expected(Message::verbatim(format!("`{text}`"))), self.token(self.next.max(1) - 1));
         let end = Position { column: before.at.column + before.text.chars().count() as u32, ..before.at };
-        Err(SyntaxError { at: if before.text.contains('\n') { error.at } else { end }, ..error })
+        Err(SyntaxError {
+            at: if before.text.contains('\n') || self.is_at_ellipsis() { error.at } else { end },
+            ..error
+        })
     }
 
     fn expected(&self, what: Message) -> SyntaxError {
         self.error(match self.peek(0) {
+            _ if self.is_at_ellipsis() => message!("java-ellipsis"),
             "" => message!("java-expected-at-end", what),
             found => message!("java-expected", what, found = excerpt(found)),
         })
+    }
+
+    fn is_at_ellipsis(&self) -> bool {
+        self.peek(0) == "..." || (self.peek(0) == "." && self.peek(1) == ".")
     }
 
     fn error(&self, message: Message) -> SyntaxError {

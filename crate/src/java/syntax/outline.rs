@@ -2,8 +2,9 @@
 
 use super::lexer::TokenKind;
 use super::tree::{Access, ClassDeclaration, Import, Member, Position, StatementKind};
-use super::{Parsed, Parser};
+use super::{Parsed, Parser, SyntaxError};
 use crate::java::Source;
+use crate::message::message;
 
 /// What a listing and its set-up consist of, and the words that they use.
 #[derive(Default)]
@@ -59,7 +60,11 @@ impl<'a> Outline<'a> {
     pub(in crate::java) fn of(source: &'a Source) -> Parsed<Outline<'a>> {
         let mut outline = Outline::default();
         for (text, line) in [(&source.setup, source.last_line() + 1), (&source.text, 1)] {
-            Parser::new(text, line)?.outline(text, Position { line, column: 1 }, &mut outline)?;
+            let at = Position { line, column: 1 };
+            let parsed = Parser::new(text, line).and_then(|mut parser| parser.outline(text, at, &mut outline));
+            parsed.map_err(|error| {
+                if has_line_numbers(text) { SyntaxError { at, message: message!("java-line-numbers") } } else { error }
+            })?;
         }
         // Variables are fields if a member follows them before any other statement.
         let before = outline.parts.iter().take_while(|part| part.kind != PartKind::Statement).count();
@@ -98,6 +103,13 @@ impl<'a> Outline<'a> {
     pub(in crate::java) fn lacks_imports(&self) -> bool {
         self.is_fragment() || !self.parts.iter().any(|part| part.kind == PartKind::Import && !part.is_setup)
     }
+}
+
+/// Whether its first two lines begin with consecutive numbers.
+fn has_line_numbers(text: &str) -> bool {
+    let number = |line: &str| line.trim_start().split(|c: char| !c.is_ascii_digit()).next()?.parse::<u16>().ok();
+    let mut numbers = text.lines().filter(|line| !line.trim().is_empty()).map(number);
+    matches!((numbers.next(), numbers.next()), (Some(Some(first)), Some(Some(second))) if second.checked_sub(first) == Some(1))
 }
 
 impl<'a> Parser<'a> {
