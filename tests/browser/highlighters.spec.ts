@@ -42,11 +42,21 @@ for (const [how, wrap] of [
     }
   });
 
-test("each highlighter's commands run", async ({ host, page }) => {
+test("the controls stand below the box that the highlighter draws", async ({ host, page }) => {
+  await host.open(
+    FORMS.map(({ name, commands }) => `<section id="${name}" data-step-commands>${commands}</section>`).join(""),
+  );
+  await expect(button(page, "Run")).toHaveCount(FORMS.length);
+  for (const name of ["vitepress", "vitepress-numbered", "expressive-code", "hexo-numbered", "prism-toolbar"])
+    await expect.soft(section(page, name).locator("> step-command"), name).toHaveCount(1);
+});
+
+test("commands with line numbers run", async ({ host, page }) => {
   test.slow();
   const numbered = FORMS.filter(({ name }) =>
     /^(chroma|pygments)-numbered|^(expressive-code|hexo|highlightjs|prism|vitepress)-numbered$/.test(name),
   );
+  expect(numbered).not.toEqual([]);
   await host.open(
     numbered.map(({ name, commands }) => `<section id="${name}" data-step-commands>${commands}</section>`).join(""),
   );

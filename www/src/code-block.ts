@@ -2,7 +2,8 @@
 // It goes by structure, because a lab's children are not rendered and so have no computed styles.
 
 /** What highlighters put around a `<pre>`, for a caption, a copy button or a column of line numbers. */
-const FRAME = "div.highlight, figure.highlight, table.highlighttable, .expressive-code, .code-toolbar";
+const FRAME =
+  'div.highlight, figure.highlight, table.highlighttable, .expressive-code, .code-toolbar, div[class^="language-"]:has(> .copy)';
 /** `language-sh`, Sphinx's `highlight-sh`, and Hexo's `highlight sh`. */
 const LANGUAGE_CLASS = /(?:^|\s)(?:lang|language|highlight)-([\w-]+)|^highlight ([\w-]+)$/i;
 const LINE_NUMBER = /^\s*\d+\s*$/;
