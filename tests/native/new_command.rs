@@ -21,6 +21,18 @@ fn the_new_lesson_has_no_problems_and_never_replaces_a_file() {
 }
 
 #[test]
+fn a_schema_of_another_release_is_kept_and_reported() {
+    let directory = tempfile::tempdir().unwrap();
+    let path = |name| directory.path().join(name).display().to_string();
+    let new = |name| String::from_utf8(steplog(&["new", &path(name)]).stdout).unwrap();
+    assert!(new("a").contains("experiment.schema.json"));
+    assert!(!new("b").contains("experiment.schema.json"));
+    std::fs::write(path("experiment.schema.json"), "{}").unwrap();
+    assert!(new("c").contains("experiment.schema.json, which differs"));
+    assert_eq!(std::fs::read_to_string(path("experiment.schema.json")).unwrap(), "{}");
+}
+
+#[test]
 fn the_copy_of_every_built_in_differs_only_in_its_name_and_references() {
     let directory = tempfile::tempdir().unwrap();
     for mut expected in all_lessons().unwrap() {

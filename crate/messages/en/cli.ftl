@@ -39,6 +39,7 @@ new-exists = { $path } already exists: choose another name
 new-cannot-write = cannot write { $path }: { $why }
 new-wrote = Wrote { $path }. To see it while you edit it: { $program } lab --watch { $path }
 new-wrote-schema = Wrote { $schema }, with which an editor completes and checks the lesson.
+new-kept-schema = Kept { $schema }, which differs from the schema of this release. To update it, delete it before the next `new`.
 new-copy-comment = Copied from `{ $name }` of steplog (Apache-2.0). After a change, check it with `steplog explain FILE --all`.
 new-twin-comment = A knob's `experiments` selects this scenario in place of the file's own. The steps above apply to it too.
 run-java-option-for-experiments = { $option } is for experiments, and cannot be used with Java files

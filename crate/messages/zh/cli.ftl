@@ -39,6 +39,7 @@ new-exists = { $path } 已存在：请换一个名称
 new-cannot-write = 无法写入 { $path }：{ $why }
 new-wrote = 已写入 { $path }。边改边看：{ $program } lab --watch { $path } --lang zh
 new-wrote-schema = 已写入 { $schema }，供编辑器补全和检查课程文件。
+new-kept-schema = 保留了 { $schema }，它与当前版本的 schema 不同。如需更新，请在下次运行 `new` 之前删除它。
 new-copy-comment = 复制自 steplog 的 `{ $name }`（Apache-2.0）。修改后请用 `steplog explain FILE --all` 检查。
 new-twin-comment = knob 的 `experiments` 选中这个场景时，它会取代本文件的场景。上面的讲解步骤同样适用于它。
 run-java-option-for-experiments = { $option } 只适用于实验，不能用于 Java 文件

@@ -20,6 +20,12 @@ const RELATED_MAX: usize = 3;
 /// A lesson with one of its variants.
 pub(crate) type Entry<'a> = (&'a Lesson, &'a Experiment);
 
+/// `exists` says whether there is an experiment at that path. A dot or a slash is not enough: `linger.ms` and
+/// `commit/abort` are words.
+pub(crate) fn is_path(query: &str, exists: bool) -> bool {
+    exists || query.ends_with(".toml") || query.starts_with(['.', '/'])
+}
+
 pub(crate) struct Listing<'a> {
     /// The built-in experiments.
     pub lessons: &'a [Lesson],

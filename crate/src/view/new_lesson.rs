@@ -21,13 +21,8 @@ pub(crate) struct NewLesson<'a> {
     pub program: &'a str,
 }
 
-pub(crate) enum CreateError {
-    Exists,
-    Other(String),
-}
-
-/// Creates the file at a path with a text, unless it exists.
-type CreateFile<'a> = &'a dyn Fn(&str, &str) -> Result<(), CreateError>;
+/// Creates the file at a path with a text. If the file exists, it returns that file's text instead, or an empty one.
+type CreateFile<'a> = &'a dyn Fn(&str, &str) -> Result<Option<String>, String>;
 
 impl NewLesson<'_> {
     pub fn write(&self, create: CreateFile<'_>) -> Output {
@@ -42,10 +37,8 @@ impl NewLesson<'_> {
 
     fn write_files(&self, create: CreateFile<'_>) -> Result<Message, (ExitStatus, Message)> {
         let invalid = |error| (ExitStatus::Invalid, error);
-        let is_created = |path: &str, text: &str| match create(path, text) {
-            Ok(()) => Ok(true),
-            Err(CreateError::Exists) => Ok(false),
-            Err(CreateError::Other(why)) => Err((ExitStatus::Failed, message!("new-cannot-write", path, why))),
+        let create = |path: &str, text: &str| {
+            create(path, text).map_err(|why| (ExitStatus::Failed, message!("new-cannot-write", path, why)))
         };
         let stem = self.name.strip_suffix(".toml").unwrap_or(self.name);
         let directory = stem.trim_end_matches(|c| c != '/' && c != '\\');
@@ -57,12 +50,14 @@ impl NewLesson<'_> {
             None => self.template.to_string(),
         };
         let (path, schema) = (format!("{stem}.toml"), format!("{directory}{SCHEMA_FILE}"));
-        if !is_created(&path, &format!("#:schema ./{SCHEMA_FILE}\n\n{text}"))? {
+        if create(&path, &format!("#:schema ./{SCHEMA_FILE}\n\n{text}"))?.is_some() {
             return Err(invalid(message!("new-exists", path)));
         }
         let mut lines = vec![message!("new-wrote", path, program = self.program)];
-        if is_created(&schema, self.schema)? {
-            lines.push(message!("new-wrote-schema", schema));
+        match create(&schema, self.schema)? {
+            None => lines.push(message!("new-wrote-schema", schema)),
+            Some(kept) if kept != self.schema => lines.push(message!("new-kept-schema", schema)),
+            Some(_) => {}
         }
         Ok(Message::joined(lines, "\n"))
     }

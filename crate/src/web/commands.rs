@@ -11,8 +11,8 @@ use crate::experiment::{Lesson, Variant};
 use crate::message::{Argument, Language, Message};
 use crate::node::Duration;
 use crate::view::explanation::explain;
-use crate::view::listing::{Listing, default_entry};
-use crate::view::new_lesson::{CreateError, NewLesson};
+use crate::view::listing::{Listing, default_entry, is_path};
+use crate::view::new_lesson::NewLesson;
 use crate::view::output::{ExitStatus, Output};
 use crate::view::report::{self, RunOptions};
 
@@ -73,6 +73,12 @@ pub fn explain_command(
 #[derive(Deserialize, Tsify)]
 pub struct BuiltInSources(Vec<(String, String)>);
 
+/// Whether the query of `list` names a file. `exists` says whether there is an experiment at that path.
+#[wasm_bindgen(js_name = isPathQuery)]
+pub fn is_path_query(query: &str, exists: bool) -> bool {
+    is_path(query, exists)
+}
+
 /// `words_file` is the text of book/search.toml. If `query` is a path, `compiled` is that file's lesson.
 #[wasm_bindgen(js_name = listCommand)]
 pub fn list_command(
@@ -92,7 +98,7 @@ pub fn list_command(
     })
 }
 
-/// `create` writes a new file. It returns false if the file exists, and throws an `Error` if it fails.
+/// `create` writes a new file. It returns the text of one that exists, and throws an `Error` if it fails.
 #[wasm_bindgen(js_name = newCommand)]
 pub fn new_command(
     sources: Ts<BuiltInSources>,
@@ -101,19 +107,14 @@ pub fn new_command(
     lang: &str,
     template: &str,
     schema: &str,
-    #[wasm_bindgen(unchecked_param_type = "(path: string, text: string) => boolean")] create: &Function,
+    #[wasm_bindgen(unchecked_param_type = "(path: string, text: string) => string | undefined")] create: &Function,
 ) -> Result<Ts<CommandOutput>> {
     let BuiltInSources(experiments) = sources.to_rust()?;
     let (catalog, from, language) = (Catalog { experiments: &experiments }, from.as_deref(), language(lang));
     let lesson = NewLesson { name, from, language, template, schema, catalog, program: "npx steplog" };
-    output_to_js(lesson.write(&|path, text| match create.call2(
-        &JsValue::NULL,
-        &JsValue::from(path),
-        &JsValue::from(text),
-    ) {
-        Ok(created) if created.is_truthy() => Ok(()),
-        Ok(_) => Err(CreateError::Exists),
-        Err(error) => Err(CreateError::Other(error.unchecked_into::<js_sys::Error>().message().into())),
+    output_to_js(lesson.write(&|path, text| {
+        let existing = create.call2(&JsValue::NULL, &JsValue::from(path), &JsValue::from(text));
+        existing.map(|text| text.as_string()).map_err(|error| error.unchecked_into::<js_sys::Error>().message().into())
     }))
 }
 

@@ -1,13 +1,18 @@
 // Reads an author's experiment file, as the native command does.
 
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { basename, dirname, parse, resolve } from "node:path";
+import { basename, dirname, join, parse, resolve } from "node:path";
 
 import { messageOf } from "../error-message.js";
 import { UsageError } from "./command.js";
 import type { CommandMessages } from "./messages.js";
 
 const FILE_MIB_MAX = 4;
+
+/** A directory stands for its experiment.toml. */
+export function fileAt(path: string): string {
+  return existsSync(path) && statSync(path).isDirectory() ? join(path, "experiment.toml") : path;
+}
 
 /** An experiment.toml is named after its directory, any other file after itself. */
 export function experimentName(file: string): string {

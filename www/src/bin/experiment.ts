@@ -1,6 +1,6 @@
 // Finds an experiment by its name or path, as the native command does, and opens it in the wasm engine.
 
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import * as codecs from "../../pkg/codecs.js";
@@ -10,7 +10,7 @@ import type { Language } from "../messages/language.js";
 import { packagedSite } from "../report/packaged-site.js";
 import type { Catalog } from "../site/catalog.js";
 import { UsageError, didYouMean, pairs, seedOf } from "./command.js";
-import { experimentName, readExperiment } from "./experiment-file.js";
+import { experimentName, fileAt, readExperiment } from "./experiment-file.js";
 import { commandMessages } from "./messages.js";
 
 export const EXPERIMENT_OPTIONS = { knob: { type: "string", multiple: true }, seed: { type: "string" } } as const;
@@ -60,8 +60,7 @@ export function loadExperiment(given: string, language: Language = "en"): Omit<E
       say.noSuchExperiment(given, lacksExtension ? say.didYouMean(`./${given}.toml`) : didYouMean(given, names, say)),
     );
   }
-  const isDirectory = existsSync(given) && statSync(given).isDirectory();
-  return compileFile(isDirectory ? join(given, "experiment.toml") : given, language);
+  return compileFile(fileAt(given), language);
 }
 
 /** Throws all of the file's errors, and prints its warnings in `language`. Call `loadEngine` first. */

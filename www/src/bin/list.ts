@@ -1,12 +1,12 @@
 // `steplog list`: the built-in experiments, or those that match some words.
 
-import { existsSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync } from "node:fs";
 
 import words from "../../../book/search.toml";
-import { listCommand } from "../../pkg/steplog.js";
+import { isPathQuery, listCommand } from "../../pkg/steplog.js";
 import { readSources } from "./authoring-files.js";
 import { type Command, oneOf, parse } from "./command.js";
+import { fileAt } from "./experiment-file.js";
 import { loadEngine, loadExperiment } from "./experiment.js";
 import { printOutput } from "./output.js";
 
@@ -24,13 +24,7 @@ Options:
     const { values, positionals } = parse(args, { options, native: ["json", "knob"], positionals: Infinity });
     const [query, lang] = [positionals.join(" "), oneOf("--lang", values.lang, ["en", "zh"])];
     loadEngine();
-    const compiled = isPath(query) ? loadExperiment(query, lang).compiled : undefined;
+    const compiled = isPathQuery(query, existsSync(fileAt(query))) ? loadExperiment(query, lang).compiled : undefined;
     return printOutput(listCommand(readSources(), words, query, compiled, lang, process.stdout.isTTY));
   },
 };
-
-/** A dot or a slash is not enough: `linger.ms` and `commit/abort` are words. */
-function isPath(query: string): boolean {
-  const exists = existsSync(query) && (!statSync(query).isDirectory() || existsSync(join(query, "experiment.toml")));
-  return exists || /^[./]|\.toml$/.test(query);
-}

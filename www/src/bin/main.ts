@@ -67,10 +67,13 @@ function unavailable(given: string): UsageError {
 }
 
 /** It is needed even if the arguments cannot be parsed. */
-function languageOfErrors([name, ...args]: string[]): Language {
+function languageOfErrors(args: string[]): Language {
   const isChinese = args.some((arg, index) => arg === "--lang=zh" || (arg === "--lang" && args[index + 1] === "zh"));
-  return isChinese && ["run", "explain", "list", "new", "lab"].includes(name ?? "") ? "zh" : "en";
+  return isChinese ? "zh" : "en";
 }
+
+/** What follows `--` belongs to another program. */
+const ownOf = (args: string[]): string[] => (args.includes("--") ? args.slice(0, args.indexOf("--")) : args);
 
 async function main([name, ...args]: string[]): Promise<number> {
   if (name === undefined) throw new UsageError(`expected a command\n\n${HELP}`);
@@ -84,13 +87,12 @@ async function main([name, ...args]: string[]): Promise<number> {
   const command = COMMANDS.find((known) => known.name === name);
   if (!command?.handler) throw unavailable(name);
   const { about, handler } = command;
-  const own = args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
-  return own.some(isHelp) ? print(`${about}\n\n${handler.usage}`) : handler.execute(args);
+  return ownOf(args).some(isHelp) ? print(`${about}\n\n${handler.usage}`) : handler.execute(args);
 }
 
 try {
   process.exitCode = await main(process.argv.slice(2));
 } catch (error) {
-  console.error(`steplog: ${messageOf(error, languageOfErrors(process.argv.slice(2)))}`);
+  console.error(`steplog: ${messageOf(error, languageOfErrors(ownOf(process.argv.slice(2))))}`);
   process.exitCode = error instanceof UsageError ? error.exitCode : 1;
 }

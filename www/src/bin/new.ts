@@ -1,6 +1,6 @@
 // `steplog new`: writes a lesson to start from, as the native command does.
 
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 
 import en from "../../../crate/src/native/cli/new/en.toml";
@@ -33,14 +33,14 @@ Options:
   },
 };
 
-/** False if the file exists. */
-function create(path: string, text: string): boolean {
+/** If the file exists, returns its text instead, or an empty one. */
+function create(path: string, text: string): string | undefined {
   mkdirSync(dirname(path), { recursive: true });
   try {
     writeFileSync(path, text, { flag: "wx" });
-    return true;
+    return undefined;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "EEXIST") return false;
-    throw error;
+    if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
+    return statSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path, "utf8") : "";
   }
 }

@@ -24,10 +24,8 @@ impl ValueEnum for Language {
 
 /// The language of a command's errors. It is needed even if the arguments cannot be parsed.
 pub fn of_errors(arguments: &[String]) -> Language {
-    let is_translated =
-        arguments.first().is_some_and(|command| ["run", "explain", "list", "new"].contains(&command.as_str()));
     let is_chinese = arguments.windows(2).any(|pair| pair == ["--lang", "zh"] || pair[1] == "--lang=zh");
-    if is_translated && is_chinese { Language::Chinese } else { Language::English }
+    if is_chinese { Language::Chinese } else { Language::English }
 }
 
 /// Clap's own texts are only in English.

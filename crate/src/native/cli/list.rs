@@ -2,7 +2,6 @@
 //! cluster, topics, clients with compiled programs, and faults.
 
 use std::io::IsTerminal;
-use std::path::Path;
 
 use serde_json::{Value as Json, json};
 
@@ -11,7 +10,7 @@ use super::{Outcome, print, print_output};
 use crate::experiment::{Client, Experiment, Knob, Role, ServerNode, Topic};
 use crate::message::{Language, Message};
 use crate::native::experiment;
-use crate::view::listing::{Entry, Listing, run_modes};
+use crate::view::listing::{Entry, Listing, is_path, run_modes};
 
 const WORDS_FILE: &str = include_str!("../../../../book/search.toml");
 
@@ -33,7 +32,8 @@ pub struct Arguments {
 pub fn execute(Arguments { words, knobs, lang, json }: Arguments) -> Result<(), Outcome> {
     let wrong = |error: Message| Outcome::Wrong(error.text(lang));
     let query = words.join(" ");
-    let is_one = !knobs.is_empty() || is_path(&query) || experiment::names().any(|name| name == query);
+    let is_file = is_path(&query, experiment::file_at(&query).exists());
+    let is_one = !knobs.is_empty() || is_file || experiment::names().any(|name| name == query);
     // Scripts ask for one experiment at a time, and reading all of them takes much longer.
     let lessons = if is_one && json { Vec::new() } else { experiment::all_lessons().map_err(Outcome::wrong)? };
     let listing = Listing { lessons: &lessons, words_file: WORDS_FILE, language: lang };
@@ -47,13 +47,6 @@ pub fn execute(Arguments { words, knobs, lang, json }: Arguments) -> Result<(), 
     };
     print(&json_text(&entries));
     Ok(())
-}
-
-/// A dot or a slash is not enough: `linger.ms` and `commit/abort` are words.
-fn is_path(query: &str) -> bool {
-    let path = Path::new(query);
-    let exists = if path.is_dir() { path.join("experiment.toml").exists() } else { path.exists() };
-    exists || query.ends_with(".toml") || query.starts_with(['.', '/'])
 }
 
 fn json_text(experiments: &[Entry<'_>]) -> String {

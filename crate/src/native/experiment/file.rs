@@ -1,7 +1,7 @@
 //! An experiment's file or a Java file: finding it, decoding it, and showing its errors with source excerpts.
 
 use std::io::{self, Read};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 
@@ -25,8 +25,7 @@ impl File {
         if let Some((name, text)) = catalog::EXPERIMENTS.iter().find(|(known, _)| known == name) {
             return Ok(File { name: name.clone(), path: Catalog::file_of(name), text: text.clone() });
         }
-        let given = Path::new(name);
-        let file = if given.is_dir() { given.join("experiment.toml") } else { given.to_path_buf() };
+        let file = file_at(name);
         if !name.contains(['/', '\\', '.']) && !file.exists() {
             return Err(FindError::Unknown(name.to_string()));
         }
@@ -64,6 +63,12 @@ impl File {
             .map(|error| Message::translated(render(error, Language::English), render(error, Language::Chinese)));
         Message::joined(count.into_iter().chain(rendered).collect(), "\n\n")
     }
+}
+
+/// A directory stands for its experiment.toml.
+pub(crate) fn file_at(path: &str) -> PathBuf {
+    let path = Path::new(path);
+    if path.is_dir() { path.join("experiment.toml") } else { path.to_path_buf() }
 }
 
 /// UTF-8, or UTF-16 with a byte order mark, which Windows tools write.

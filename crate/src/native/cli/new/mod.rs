@@ -7,7 +7,7 @@ use std::path::Path;
 use super::{Outcome, print_output};
 use crate::message::Language;
 use crate::native::experiment;
-use crate::view::new_lesson::{CreateError, NewLesson};
+use crate::view::new_lesson::NewLesson;
 
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
@@ -37,11 +37,13 @@ pub fn execute(Arguments { name, from, lang }: Arguments) -> Result<(), Outcome>
     print_output(lesson.write(&create))
 }
 
-fn create(path: &str, text: &str) -> Result<(), CreateError> {
-    let directory = Path::new(path).parent().map_or(Ok(()), fs::create_dir_all);
-    directory.map_err(|error| CreateError::Other(error.to_string()))?;
-    File::create_new(path).and_then(|mut file| file.write_all(text.as_bytes())).map_err(|error| match error.kind() {
-        ErrorKind::AlreadyExists => CreateError::Exists,
-        _ => CreateError::Other(error.to_string()),
-    })
+fn create(path: &str, text: &str) -> Result<Option<String>, String> {
+    Path::new(path).parent().map_or(Ok(()), fs::create_dir_all).map_err(|error| error.to_string())?;
+    match File::create_new(path).and_then(|mut file| file.write_all(text.as_bytes())) {
+        Ok(()) => Ok(None),
+        Err(error) if error.kind() == ErrorKind::AlreadyExists => {
+            Ok(Some(Path::new(path).is_file().then(|| fs::read_to_string(path).ok()).flatten().unwrap_or_default()))
+        }
+        Err(error) => Err(error.to_string()),
+    }
 }
