@@ -27,7 +27,7 @@ test("a changed setting of an inline file is kept too", async ({ lab, host }) =>
   await lab.set("Producer", "linger.ms=50");
   await expect(lab.comparison).toContainText("linger.ms=50");
   const [{ link }, tag] = [await lab.status(), await embedTag(lab)];
-  expect(tag).not.toContain("\n");
+  expect(tag).toContain("&#10;");
   await host.open(tag);
   await expect(lab.element.locator("h2")).toHaveText("<b>Three</b> & more");
   await lab.expectStatus({ link, changed: true });

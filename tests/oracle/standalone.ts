@@ -5,7 +5,8 @@ import type { Admin } from "kafkajs";
 import { root } from "../../www/scripts/root.mjs";
 import { java, kafkaClassPath } from "../clients/harness/java.ts";
 import { type Command, Program, run } from "../clients/harness/program.ts";
-import { type Settings, type Target, freePort } from "../clients/harness/target.ts";
+import type { Settings, Target } from "../clients/harness/target.ts";
+import { freePort } from "../support/free-port.ts";
 import { newKafka } from "../clients/js/kafka.ts";
 import { temporaryDirectory } from "../support/processes.mjs";
 

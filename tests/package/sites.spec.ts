@@ -1,12 +1,12 @@
 // The example sites with several pages, in development and built. A reader moves through them by their own links.
 // The `page` fixture fails a test on a violation of a Content Security Policy, which the browser logs as an error.
-import { once } from "node:events";
-import { readFileSync, readdirSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Locator, Page } from "@playwright/test";
 
+import { freePort } from "../support/free-port.ts";
 import { SUB_PATH, expect, expectLessonRuns, expectThreeRecords, printedUrl, test } from "./fixtures.ts";
+import { filesBelow } from "./links.ts";
 import { installExample, npm } from "./project.ts";
 
 interface Site {
@@ -66,7 +66,8 @@ for (const site of SITES)
     });
 
     await test.step("in development", async () => {
-      const server = await servers.start(directory, ...site.server.split(" "), "--port", await freePort());
+      // Hexo and Astro take port 0 to mean their default port.
+      const server = await servers.start(directory, ...site.server.split(" "), "--port", String(await freePort()));
       await readSite(page, site, printedUrl(server));
       // The page would log an error when the server stops.
       await page.goto("about:blank");
@@ -175,18 +176,9 @@ async function policyOf(page: Page): Promise<string | undefined> {
 }
 
 function inlinedFiles(directory: string): string[] {
-  const scripts = readdirSync(directory, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".js"));
+  const scripts = filesBelow(directory).filter((file) => file.endsWith(".js"));
   expect(scripts).not.toEqual([]);
   return scripts.flatMap((file) =>
     (readFileSync(join(directory, file), "utf8").match(DATA_URL) ?? []).map((url) => `${file}: ${url}`),
   );
-}
-
-/** Hexo and Astro take port 0 to mean their default port. */
-async function freePort(): Promise<string> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return String(port);
 }

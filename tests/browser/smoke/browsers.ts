@@ -1,13 +1,13 @@
 // Starts the system's Firefox and WebKitGTK behind one small interface.
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { createServer, type AddressInfo } from "node:net";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { expect } from "@playwright/test";
 import puppeteer from "puppeteer-core";
 import { Builder } from "selenium-webdriver";
 
+import { freePort } from "../../support/free-port.ts";
 import { findFirefox, findWebKitDriver } from "../../support/browsers.mjs";
 
 const WINDOW = { width: 1100, height: 1000 };
@@ -67,14 +67,6 @@ async function startDisplay(): Promise<{ server: ChildProcess; name: string }> {
   await once(server, "spawn");
   for await (const number of createInterface(server.stdio[3] as Readable)) return { server, name: `:${number}` };
   throw new Error("Xvfb ended before it opened a display");
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return port;
 }
 
 export async function webKit(home: string): Promise<Browser> {

@@ -1,7 +1,4 @@
 // The brokers under test. Apache Kafka has the same interface, so every check can be verified against it.
-import { randomInt } from "node:crypto";
-import { once } from "node:events";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import {
   oracleHome,
@@ -10,6 +7,7 @@ import {
   startSteplog,
   temporaryDirectory,
 } from "../../support/processes.mjs";
+import { freePort } from "../../support/free-port.ts";
 import { eventually, run } from "./program.ts";
 
 // Every broker and temporary directory registers its own cleanup on exit.
@@ -37,17 +35,6 @@ interface Cluster {
 }
 
 export const KAFKA_PORT = Number(process.env.ORACLE_PORT ?? 21092);
-
-/** Below the ephemeral range, so that no client takes the port while its server is down. */
-export function freePort() {
-  return eventually(async () => {
-    const port = randomInt(28_000, 32_000);
-    const server = createServer().listen(port, "127.0.0.1");
-    await once(server, "listening");
-    await once(server.close(), "close");
-    return port;
-  });
-}
 
 function fromCluster(cluster: Cluster, nodes: number, logDirectory: Target["logDirectory"]): Target {
   return {

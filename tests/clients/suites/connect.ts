@@ -6,7 +6,8 @@ import { temporaryDirectory } from "../../support/processes.mjs";
 import { java, mavenClassPath } from "../harness/java.ts";
 import { Program, eventually } from "../harness/program.ts";
 import type { Context } from "../harness/suite.ts";
-import { type Target, freePort, withNodeKilled } from "../harness/target.ts";
+import { type Target, withNodeKilled } from "../harness/target.ts";
+import { freePort } from "../../support/free-port.ts";
 import { createTopics, firstPartitionLeader, idOnFirstPartition, readValues } from "../harness/topics.ts";
 
 async function startWorker(target: Target) {
