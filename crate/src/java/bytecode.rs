@@ -117,7 +117,8 @@ pub(super) struct Function {
     /// Including `this`. They are the first locals.
     pub parameters: u16,
     pub locals: u16,
-    pub is_initializer: bool,
+    /// The class whose static initializer it is.
+    pub initializes: Option<u32>,
     pub code: Vec<Op>,
     /// The message of a NullPointerException, by the index of the instruction that throws it.
     pub null_messages: Vec<(u32, String)>,

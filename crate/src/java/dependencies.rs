@@ -11,9 +11,12 @@ pub(crate) fn needed_sources(first: &Source, others: &[Source]) -> Vec<usize> {
     let others: Vec<Outline<'_>> = others.iter().map(|other| Outline::of(other).unwrap_or_default()).collect();
     let (mut needed, mut pending, mut known) = (Vec::new(), vec![&first], Vec::from_iter(first.classes()));
     while let Some(user) = pending.pop() {
+        let mut words: Vec<&str> =
+            user.tokens.iter().filter_map(|token| token.trim_matches('"').rsplit('.').next()).collect();
+        words.shared_sort();
         for (index, other) in others.iter().enumerate() {
             for class in other.classes() {
-                if !known.contains(&class) && uses(user, class) {
+                if words.binary_search(&class).is_ok() && !known.contains(&class) && !user.declares(class) {
                     known.push(class);
                     if !needed.contains(&index) {
                         needed.push(index);
@@ -25,10 +28,6 @@ pub(crate) fn needed_sources(first: &Source, others: &[Source]) -> Vec<usize> {
     }
     needed.shared_sort();
     needed
-}
-
-fn uses(user: &Outline<'_>, class: &str) -> bool {
-    user.tokens.iter().any(|token| token.trim_matches('"').rsplit('.').next() == Some(class)) && !user.declares(class)
 }
 
 /// Leaves the listings after the first with only their classes, and without those that would hide another.

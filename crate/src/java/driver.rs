@@ -12,6 +12,8 @@ use crate::message::{Message, message};
 use crate::sorting::SharedSort;
 
 const ERRORS_MAX: usize = 20;
+/// Of all sources, which is about 3,000 lines. Some work grows with its square.
+const TOKENS_MAX: usize = 30_000;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -86,6 +88,10 @@ impl Library {
     ) -> Result<Vec<Source>, Vec<CompileError>> {
         let mut outlines =
             all(self.units.len(), sources.iter().map(Outline::of)).map_err(|errors| self.report(errors, &[]))?;
+        if outlines.iter().map(|outline| outline.tokens.len()).sum::<usize>() > TOKENS_MAX {
+            let error = Error::new(self.units.len(), Position { line: 1, column: 1 }, message!("java-too-complex"));
+            return Err(self.report(vec![error], &[]));
+        }
         dependencies::keep_classes(&mut outlines, self);
         let listing = |(source, outline)| Listing { source, outline, outlines: &outlines, library: self };
         let listings: Vec<Listing<'_>> = sources.iter().zip(&outlines).map(listing).collect();

@@ -21,6 +21,8 @@ const TYPE_PARTS_MAX: usize = 200;
 
 pub enum Argument<'a> {
     Typed(Typed),
+    /// A `switch` or conditional of a primitive type, whose branches a parameter may box separately.
+    Choice(Typed, &'a Expression),
     Function(Functional<'a>),
     Call(Box<Call<'a>>),
 }
@@ -28,7 +30,7 @@ pub enum Argument<'a> {
 impl Argument<'_> {
     pub fn known_type(&self) -> Option<&Type> {
         match self {
-            Argument::Typed(typed) => Some(&typed.of),
+            Argument::Typed(typed) | Argument::Choice(typed, _) => Some(&typed.of),
             Argument::Function(_) => None,
             Argument::Call(call) => Some(&call.result),
         }
@@ -59,7 +61,12 @@ impl<'a> Compiler<'a> {
                 call if call.result == Type::Void => self.error(call.at, message!("java-void-value")),
                 call => self.complete(call, None).map(Argument::Typed),
             },
-            _ => self.value(expression, None).map(Argument::Typed),
+            _ => self.value(expression, None).map(|typed| {
+                match typed.branches.iter().any(|of| *of != typed.of) && !typed.of.is_reference() {
+                    true => Argument::Choice(typed, expression),
+                    false => Argument::Typed(typed),
+                }
+            }),
         };
         expressions.iter().map(argument).collect()
     }
@@ -244,12 +251,15 @@ impl<'a> Compiler<'a> {
 
     /// If `wanted` cannot be met it is ignored here, and the caller's conversion reports it.
     pub(super) fn complete(&mut self, mut call: Call<'a>, wanted: Option<&Type>) -> Checked<Typed> {
+        let is_guess = wanted.is_none() && call.result.has_unknowns();
         let wanted = wanted.filter(|_| call.result.has_unknowns());
         if let Some(wanted) = wanted.filter(|wanted| wanted.is_reference()) {
             self.inference.try_subtype(&self.symbols, &call.result, wanted);
         }
         self.compile_functions(&mut call)?;
-        self.finish_call(call, wanted)
+        let typed = self.finish_call(call, wanted)?;
+        // In a branch of an argument, other type arguments may yet be wanted.
+        Ok(Typed { branches: Vec::from_iter(is_guess.then(|| self.symbols.erasure(&typed.of))), ..typed })
     }
 
     /// First those whose parameter types are known, since their results may say more about the others'.
@@ -292,7 +302,8 @@ impl<'a> Compiler<'a> {
         for (index, argument) in arguments.into_iter().enumerate() {
             let parameter = parameter_at(&signature, index, is_spread);
             let typed = match argument {
-                Argument::Typed(typed) => typed,
+                Argument::Choice(_, choice) if parameter.is_reference() => self.value(choice, Some(parameter))?,
+                Argument::Typed(typed) | Argument::Choice(typed, _) => typed,
                 Argument::Call(inner) => self.finish_call(*inner, Some(parameter))?,
                 Argument::Function(function) => self.function_object(&function, parameter)?,
             };
@@ -305,10 +316,11 @@ impl<'a> Compiler<'a> {
         }
         self.add_thrown(at, &signature.throws);
         let values = values.into_iter().fold(Code::default(), Code::then);
+        let declared = &self.symbols.methods[method];
         match callee {
             Callee::Method(before, after, receiver) => Ok(Typed {
-                erased: Some(self.symbols.methods[method].signature.result.clone())
-                    .filter(|declared| declared.is_reference()),
+                erased: Some(declared.signature.result.clone()).filter(Type::is_reference),
+                is_inferred: declared.type_parameters.contains(&declared.signature.result),
                 described: self
                     .scope
                     .has_lines

@@ -3,9 +3,10 @@
 use super::code::{Code, code};
 use super::expressions::Typed;
 use super::foreign::or_missing;
+use super::inference::CLASS_STEPS;
 use super::output::Body;
-use super::scope::Local;
-use super::symbols::{ClassId, Field, MethodId, Place};
+use super::scope::{Local, enclosing};
+use super::symbols::{Class, ClassId, Field, MethodId, Place};
 use super::types::Type;
 use super::{Checked, Compiler};
 use crate::java::bytecode::{Address, DebugVariable, Op};
@@ -19,7 +20,13 @@ impl<'a> Compiler<'a> {
         let (class, place) = (&self.symbols.classes[id], self.symbols.inside(id));
         let declaration = class.declaration;
         self.errors.extend(self.check_annotations(&declaration.modifiers, &place).err());
-        let needs_all = !class.is_abstract() && declaration.kind != ClassKind::Enum;
+        // The constants of an enum may each have a class of their own.
+        let is_plain_constant = |member: &Member| matches!(member, Member::Field(Variable { value: Some(Expression { kind: ExpressionKind::New(new), .. }), .. }) if new.constant.is_some() && new.body.is_none());
+        let needs_all = if declaration.kind == ClassKind::Enum {
+            declaration.members.iter().any(is_plain_constant)
+        } else {
+            !class.is_abstract()
+        };
         if let Some(method) = self.symbols.unimplemented(id).find(|_| needs_all) {
             let (method, of) = (
                 self.symbols.method_text(method, &self.symbols.own_type(id)),
@@ -65,6 +72,18 @@ impl<'a> Compiler<'a> {
                 self.output.class_mut(number).variables.push(variable);
             }
         }
+    }
+
+    pub(super) fn check_final_fields(&self) -> Checked<()> {
+        for field in
+            self.symbols.fields.iter().filter(|field| !field.is_assigned && !self.symbols.is_library_class(field.owner))
+        {
+            if let Some(Variable { at, name, value: None, .. }) = field.declaration.filter(|one| one.modifiers.is_final)
+            {
+                return Err(self.symbols.inside(field.owner).error(*at, message!("java-unassigned", name = &**name)));
+            }
+        }
+        Ok(())
     }
 
     /// An annotation that is missing here, such as Spring's or Lombok's, would have changed the program.
@@ -129,11 +148,11 @@ impl<'a> Compiler<'a> {
 
     /// Enters a class that stands in code. `base` is the supertype of an anonymous one.
     pub(super) fn declare_class(&mut self, declaration: &'a ClassDeclaration, base: Option<Type>) -> Checked<ClassId> {
+        self.inference.spend(CLASS_STEPS);
         let id = self.symbols.classes.len();
         self.scope.place.types.extend(base.is_none().then(|| (declaration.name.clone(), Type::raw(id))));
         let outer = self.scope.place.class.map_or("", |outer| &self.symbols.classes[outer].name);
-        let mut names = (1..).map(|number| format!("{outer}${number}{}", declaration.name));
-        let name = names.find(|name| self.symbols.classes.iter().all(|other| other.name != *name)).unwrap_or_default();
+        let name = format!("{outer}${}{}", declaration.number, declaration.name);
         self.symbols.enter(declaration, name, self.scope.place.clone());
         self.symbols.classes[id..].iter_mut().for_each(|class| class.is_local = true);
         if let Some(base) = base {
@@ -156,24 +175,28 @@ impl<'a> Compiler<'a> {
 
     /// Leaves a new instance on the stack, with its hidden fields set. `outer` is an explicit enclosing instance.
     pub(super) fn allocate(&mut self, at: Position, class: ClassId, outer: Option<Typed>) -> Checked<Code> {
-        let (mut code, mut instances) = (Code::default(), self.scope.enclosing(&self.symbols));
-        if let Some((given, outer)) = outer.and_then(|outer| Some((outer.of.class()?, outer))) {
+        let (mut code, mut instances, mut given) = (Code::default(), self.scope.enclosing(&self.symbols), None);
+        if let Some(outer) = outer {
             let slot = self.scope.slot();
-            code.push(code![self.reference(outer), Op::Store(slot)]);
-            instances.insert(usize::from(self.symbols.classes[class].is_local), (given, Some(Op::Load(slot).into())));
+            code.push(code![self.non_null(outer), Op::Store(slot)]);
+            given = Some(Code::from(Op::Load(slot)));
         }
         code.push(code![self.initialize(class), Op::New(self.output.instantiate(&self.symbols, class, None))]);
         for ancestor in self.symbols.classes[class].ancestors.clone() {
-            if let Some(field) = self.symbols.classes[ancestor].outer_field {
-                let wanted = self.symbols.fields[field].declared.clone();
-                let found =
-                    instances.iter().find(|(class, _)| self.symbols.is_erased_subtype(&Type::raw(*class), &wanted));
-                let Some(instance) = found.and_then(|(_, instance)| instance.clone()) else {
-                    return self
-                        .error(at, message!("java-needs-outer", name = self.symbols.text(&Type::raw(ancestor))));
+            let Class { declaration, outer_field, place, is_local, .. } = &self.symbols.classes[ancestor];
+            if let Some((field, wanted)) = outer_field.zip(place.class) {
+                // A member class is inherited, and a class in code is not.
+                let is_member = !is_local || self.symbols.classes[wanted].nested.contains(&ancestor);
+                let found = instances
+                    .iter()
+                    .find(|(one, _)| *one == wanted || (is_member && self.symbols.inherits(*one, wanted)));
+                let Some(instance) = given.take_if(|_| is_member).or_else(|| found?.1.clone()) else {
+                    return self.error(at, message!("java-needs-outer", name = &*declaration.name));
                 };
                 code.push(code![Op::Duplicate, instance, Op::PutField(self.symbols.slot(field))]);
             }
+            // Its superclass gets an instance from around its declaration.
+            instances = enclosing(&self.symbols, ancestor, Some(Op::Duplicate)).split_off(1);
             for (field, variable) in self.symbols.classes[ancestor].captures.clone() {
                 let Some(value) = self.load_captured(variable) else {
                     return self.error(at, message!("java-too-complex"));

@@ -7,7 +7,7 @@ use super::symbols::MethodId;
 use super::types::Type;
 use super::{Checked, Compiler};
 use crate::java::arithmetic::convert;
-use crate::java::bytecode::{Op, Primitive};
+use crate::java::bytecode::{Native, Op, Primitive};
 use crate::java::syntax::tree::*;
 use crate::message::message;
 
@@ -81,6 +81,11 @@ impl<'a> Compiler<'a> {
         self.checked_as(typed, &of)
     }
 
+    /// The code of an object that must not be null.
+    pub(super) fn non_null(&mut self, typed: Typed) -> Code {
+        code![self.reference(typed), Op::Duplicate, Op::Native(Native::ClassOf), Op::Pop]
+    }
+
     pub(super) fn boxed(&mut self, typed: Typed) -> Checked<Typed> {
         if typed.of.is_reference() {
             return Ok(typed);
@@ -121,6 +126,7 @@ impl<'a> Compiler<'a> {
     pub(super) fn cast(&mut self, typed: Typed, to: &Type) -> Checked<Typed> {
         let from = self.symbols.unboxed(&typed.of);
         match (from, to.primitive()) {
+            (Some(from), Some(primitive)) if typed.of.is_reference() && from != primitive => self.assigned(typed, to),
             (Some(from), Some(to)) if (from == Primitive::Boolean) == (to == Primitive::Boolean) => {
                 let unboxed = self.unbox(typed);
                 Ok(self.converted(unboxed, to))

@@ -9,9 +9,6 @@ use crate::java::bytecode::{Op, Value};
 use crate::java::syntax::tree::*;
 use crate::message::message;
 
-/// A `finally` block is copied to each exit, so nested ones multiply.
-const STEPS_MAX: i32 = 200_000;
-
 impl<'a> Compiler<'a> {
     pub(super) fn is_checked(&self, exception: &Type) -> bool {
         let is_a = |name| self.lang(name).is_ok_and(|of| self.symbols.is_erased_subtype(exception, &of));
@@ -41,7 +38,8 @@ impl<'a> Compiler<'a> {
         let state = local.map(|local| &self.variables[local.variable]).filter(|state| !state.is_changed);
         let thrown = state.and_then(|state| state.caught.clone()).unwrap_or_else(|| vec![value.of.clone()]);
         self.add_thrown(exception.at, &thrown);
-        Ok(Flow::abrupt(self.assign(value, &self.lang("Throwable")?)?.then(Op::Throw)))
+        let message = self.because_null(&value, || "throw exception".into());
+        Ok(Flow::abrupt(code![self.assign(value, &self.lang("Throwable")?)?, message, Op::Throw]))
     }
 
     pub(super) fn try_statement(
@@ -59,11 +57,20 @@ impl<'a> Compiler<'a> {
             flow = self.catches(flow, thrown, catches)?;
         }
         if let Some(finally) = finally {
+            let pending = self.scope.thrown.len();
             let (Flow { code, completes }, slot) = (self.statement(finally)?, self.scope.slot());
+            if !completes {
+                self.scope.thrown.drain(earlier..pending);
+            }
             let handler = code![Op::Store(slot), code.clone(), Op::Load(slot), Op::Throw];
             flow = Flow { code: flow.code.guarded(&code, handler, slot), completes: flow.completes && completes };
         }
-        if flow.code.len() > STEPS_MAX { self.error(at, message!("java-too-complex")) } else { Ok(flow) }
+        // A `finally` block is copied to each exit, so nested ones multiply.
+        if self.inference.spend(flow.code.len() as usize) {
+            self.error(at, message!("java-too-complex"))
+        } else {
+            Ok(flow)
+        }
     }
 
     fn with_resources(&mut self, resources: &'a [Variable], body: &'a Statement) -> Checked<Flow> {

@@ -1,6 +1,7 @@
 //! Compiles an expression to code that leaves its value on the stack.
 
 use super::code::{Code, code};
+use super::inference::EXPRESSION_STEPS;
 use super::scope::{Local, VariableState};
 use super::types::{BOOLEAN, INT, Type};
 use super::{Checked, Compiler};
@@ -24,11 +25,29 @@ pub struct Typed {
     pub described: Option<String>,
     /// The variables of patterns that have a value when it is false, and when it is true.
     pub bindings: [Vec<Local>; 2],
+    /// Whether its type is a type argument of the method that returns it.
+    pub is_inferred: bool,
+    /// The types of the branches of a `switch` or conditional, if a target converts each by itself.
+    pub branches: Vec<Type>,
 }
 
 impl Typed {
     pub fn new(at: Position, code: impl Into<Code>, of: Type) -> Typed {
-        Typed { at, code: code.into(), of, constant: None, erased: None, described: None, bindings: Default::default() }
+        Typed {
+            at,
+            code: code.into(),
+            of,
+            constant: None,
+            erased: None,
+            described: None,
+            bindings: Default::default(),
+            is_inferred: false,
+            branches: Vec::new(),
+        }
+    }
+
+    pub fn alternatives(&self) -> Vec<Type> {
+        if self.branches.is_empty() { vec![self.of.clone()] } else { self.branches.clone() }
     }
 }
 
@@ -58,7 +77,7 @@ impl<'a> Compiler<'a> {
     }
 
     pub(super) fn nested<T>(&mut self, at: Position, compile: impl FnOnce(&mut Self) -> Checked<T>) -> Checked<T> {
-        if self.depth > DEPTH_MAX || self.inference.is_exhausted() {
+        if self.depth > DEPTH_MAX || self.inference.spend(EXPRESSION_STEPS) {
             return self.error(at, message!("java-too-complex"));
         }
         self.depth += 1;
@@ -100,7 +119,10 @@ impl<'a> Compiler<'a> {
     pub(super) fn constant(&mut self, at: Position, constant: Constant) -> Typed {
         let (op, of) = match &constant {
             Constant::Number(primitive, value) => (Op::Push(*value), Type::Primitive(*primitive)),
-            Constant::Text(text) => (Op::String(self.output.string(text)), self.symbols.string()),
+            Constant::Text(text) => {
+                self.inference.spend(text.len() / 8);
+                (Op::String(self.output.string(text)), self.symbols.string())
+            }
         };
         Typed { constant: Some(constant), ..Typed::new(at, op, of) }
     }

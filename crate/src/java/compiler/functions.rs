@@ -1,6 +1,6 @@
 //! Compiles the bodies of methods, constructors and initializers.
 
-use super::code::{Code, code};
+use super::code::{Code, Step, code};
 use super::expressions::Typed;
 use super::output::Body;
 use super::scope::{Local, Scope, VariableState};
@@ -98,6 +98,10 @@ impl<'a> Compiler<'a> {
         throws: &[Type],
     ) -> Checked<Function> {
         self.check_thrown(throws)?;
+        let unset = code.0.iter().filter(|step| matches!(step, Step::Op(Op::Unset(_)))).count();
+        if self.inference.spend(code.0.len().saturating_mul(1 + unset / 8)) {
+            return self.error(at, message!("java-too-complex"));
+        }
         if let Some((at, name)) = code.unassigned_use() {
             return self.error(at, message!("java-unassigned", name = &*name));
         }
@@ -186,16 +190,34 @@ impl<'a> Compiler<'a> {
         Some(code![instance, Op::Call(self.output.function(body)), Op::Pop])
     }
 
-    /// Runs the static initializers of a class and its superclasses, unless the code is in that class.
-    pub(super) fn initialize(&mut self, class: ClassId) -> Code {
-        let superclass = |class: &ClassId| self.symbols.classes[*class].superclass();
-        let is_running =
-            |class: &ClassId| std::iter::successors(self.scope.place.class, superclass).any(|own| own == *class);
-        let classes: Vec<ClassId> =
-            std::iter::successors(Some(class), superclass).take_while(|class| !is_running(class)).collect();
-        let Some(class) = classes.into_iter().find(|class| self.has_initializers(*class, true)) else {
-            return Code::default();
+    /// What Java initializes before a class: its superclass, and then its interfaces that have a default method.
+    fn initialized_before(&self, class: ClassId) -> Vec<ClassId> {
+        let (symbols, class) = (&self.symbols, &self.symbols.classes[class]);
+        let has_default = |id: &ClassId| {
+            let (other, methods) = (&symbols.classes[*id], &symbols.methods);
+            other.is_interface()
+                && other.methods.iter().any(|one| !methods[*one].is_static() && !methods[*one].is_abstract())
         };
+        let direct = class.supertypes.iter().skip(1).filter_map(Type::class);
+        let interfaces =
+            direct.flat_map(|one| symbols.classes[one].ancestors.iter().rev()).copied().filter(has_default);
+        class.superclass().into_iter().chain(interfaces).filter(|_| !class.is_interface()).collect()
+    }
+
+    fn needs_initialization(&mut self, class: ClassId) -> bool {
+        // Code in a class runs only after its initialization has begun.
+        let is_running = !self.symbols.classes[class].is_interface()
+            && self.scope.place.class.is_some_and(|own| self.symbols.inherits(own, class));
+        !is_running
+            && (self.has_initializers(class, true)
+                || self.initialized_before(class).into_iter().any(|other| self.needs_initialization(other)))
+    }
+
+    /// Runs the static initializers of a class and its supertypes, the first time.
+    pub(super) fn initialize(&mut self, class: ClassId) -> Code {
+        if !self.needs_initialization(class) {
+            return Code::default();
+        }
         let number = self.output.class(&self.symbols, &Type::raw(class));
         self.output.class_mut(number).initializer =
             Some(self.output.function(Body::Initializers { class, is_static: true }));
@@ -204,8 +226,8 @@ impl<'a> Compiler<'a> {
 
     fn initializers(&mut self, class: ClassId, is_static: bool) -> Checked<Function> {
         self.scope = Scope::default();
-        let superclass = self.symbols.classes[class].superclass().filter(|_| is_static);
-        let mut code = code![superclass.map(|superclass| self.initialize(superclass))];
+        let before = self.initialized_before(class).into_iter().filter(|_| is_static);
+        let mut code = before.fold(Code::default(), |code, other| code.then(self.initialize(other)));
         self.enter_class(class, if is_static { "<clinit>" } else { CONSTRUCTOR }, is_static);
         self.scope.is_constructor = true;
         let (declaration, parameters) = (self.symbols.classes[class].declaration, self.scope.slots);
@@ -242,7 +264,7 @@ impl<'a> Compiler<'a> {
             constructors.first().map(|first| self.symbols.methods[*first].signature.throws.clone()).unwrap_or_default();
         let function =
             self.finish_function(declaration.at, parameters, code![code, Op::Push(Value::Null), Op::Return], &throws)?;
-        Ok(Function { is_initializer: is_static, ..function })
+        Ok(Function { initializes: is_static.then(|| self.output.class(&self.symbols, &Type::raw(class))), ..function })
     }
 
     /// Lets `Vm.instantiate` create the classes that a configuration can name.

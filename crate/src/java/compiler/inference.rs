@@ -1,14 +1,18 @@
 //! Subtyping, and the inference of type arguments from the bounds that it collects.
 //!
-//! It is more lenient than javac where wildcards meet. That may accept a wrong program, but selects no other overload
-//! in a right one, since overloads differ in their erasure.
+//! It is more lenient than javac where wildcards meet. That may accept a wrong program. Where it could select another
+//! overload in a right one, the call is refused.
 
 use super::symbols::Symbols;
 use super::types::Type;
 
 /// Generic types can grow without end.
 const DEPTH_MAX: usize = 48;
-const STEPS_MAX: u64 = 5_000_000;
+/// The work of a whole compilation, in units of one subtype test or one instruction. It takes under a second.
+const STEPS_MAX: usize = 3_000_000;
+pub const EXPRESSION_STEPS: usize = 10;
+/// Of a lambda or a class in code, which overloads can make the compiler try many times.
+pub const CLASS_STEPS: usize = 1_000;
 
 #[derive(Default)]
 pub struct Inference {
@@ -18,7 +22,9 @@ pub struct Inference {
     /// Those whose value is being chosen.
     resolving: Vec<usize>,
     depth: usize,
-    steps: u64,
+    steps: usize,
+    /// How often it has let a wildcard pass for a specific type.
+    pub guesses: usize,
 }
 
 #[derive(Clone, Default)]
@@ -59,8 +65,8 @@ impl Inference {
     }
 
     /// Counts work, here and in the compiler, and says whether there has been too much.
-    pub fn is_exhausted(&mut self) -> bool {
-        self.steps += 1;
+    pub fn spend(&mut self, steps: usize) -> bool {
+        self.steps = self.steps.saturating_add(steps);
         self.steps > STEPS_MAX
     }
 
@@ -78,7 +84,7 @@ impl Inference {
 
     fn nested(&mut self, check: impl FnOnce(&mut Inference) -> bool) -> bool {
         self.depth += 1;
-        let holds = self.depth > DEPTH_MAX || self.is_exhausted() || check(self);
+        let holds = self.depth > DEPTH_MAX || self.spend(1) || check(self);
         self.depth -= 1;
         holds
     }
@@ -121,7 +127,13 @@ impl Inference {
     fn fits_argument(&mut self, symbols: &Symbols<'_>, actual: &Type, formal: &Type) -> bool {
         let has_bounds_to_give = formal.has_unknowns() || actual.has_unknowns();
         match (actual, formal) {
-            (Type::Wildcard { .. }, _) if !has_bounds_to_give => true,
+            (Type::Wildcard { .. }, _) if !has_bounds_to_give => {
+                self.guesses += usize::from(
+                    !matches!(formal, Type::Wildcard { .. })
+                        && !matches!(actual, Type::Wildcard { is_lower: true, .. }),
+                );
+                true
+            }
             (_, Type::Wildcard { bound, is_lower: true }) => self.is_subtype(symbols, bound, actual),
             (_, Type::Wildcard { bound, .. }) => self.is_subtype(symbols, actual, bound),
             (Type::Wildcard { bound, .. }, _) => {
@@ -212,7 +224,7 @@ impl Inference {
     pub fn resolve(&mut self, symbols: &Symbols<'_>, of: &Type) -> Type {
         symbols.replace(of, &mut |part| {
             let Type::Unknown(unknown) = *part else { return None };
-            if self.resolving.contains(&unknown) || self.depth > DEPTH_MAX || self.is_exhausted() {
+            if self.resolving.contains(&unknown) || self.depth > DEPTH_MAX || self.spend(1) {
                 return Some(symbols.any());
             }
             self.depth += 1;

@@ -1,14 +1,15 @@
 //! Compiles lambdas and method references. Each becomes a class whose fields hold what it captures.
 
 use super::calls::Argument;
-use super::code::{Code, code};
+use super::code::{Code, Step, code};
 use super::expressions::Typed;
+use super::inference::CLASS_STEPS;
 use super::scope::{Local, Scope};
 use super::symbols::MethodId;
 use super::types::{INT, Signature, Type};
 use super::variables::Qualifier;
 use super::{Checked, Compiler};
-use crate::java::bytecode::{Native, Op, Value};
+use crate::java::bytecode::{Op, Value};
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
 use crate::message::message;
 
@@ -131,6 +132,7 @@ impl<'a> Compiler<'a> {
         else {
             return self.error(at, message!("java-not-functional", wanted = self.symbols.text(&interface)));
         };
+        self.inference.spend(CLASS_STEPS);
         self.has_parameter_types(function, &interface);
         signature.parameters = signature
             .parameters
@@ -140,15 +142,19 @@ impl<'a> Compiler<'a> {
             .collect();
         let (this, locals, receiver) = match &function.kind {
             Form::Lambda(lambda) => (self.scope.this, self.captured_locals(&lambda.mentioned), None),
-            Form::Reference(of, _) => match &**of {
+            Form::Reference(of, name) => match &**of {
                 Qualifier::Value(object) | Qualifier::Super(object) => {
-                    (None, Vec::new(), Some(self.reference(object.clone())))
+                    (None, Vec::new(), Some(self.non_null(object.clone())))
+                }
+                // An inner or local class needs what is around it.
+                Qualifier::Type(Type::Class(class, _)) if &***name == CONSTRUCTOR => {
+                    let name = self.symbols.classes[*class].declaration.name.clone();
+                    (self.scope.this, self.captured_locals(&[name]), None)
                 }
                 Qualifier::Type(_) => (None, Vec::new(), None),
             },
             Form::Choice(choice) => return Ok(Typed::new(at, self.expression_as(choice, &interface)?, Type::Null)),
         };
-        let receiver = receiver.map(|code| code![code, Op::Duplicate, Op::Native(Native::ClassOf), Op::Pop]);
         let loads = this.into_iter().chain(locals.iter().map(|local| local.slot)).map(|slot| Op::Load(slot).into());
         let captured: Vec<Code> = receiver.into_iter().chain(loads).collect();
         let scope = Scope {
@@ -162,21 +168,31 @@ impl<'a> Compiler<'a> {
             ..Scope::default()
         };
         let outer = std::mem::replace(&mut self.scope, scope);
-        let body = self.nested(at, |compiler| compiler.function_code(function, &signature, this.is_some(), locals));
+        let body = self.nested(at, |compiler| compiler.function_code(function, &signature, this.is_some(), &locals));
         let compiled =
             body.and_then(|code| self.finish_function(at, 1 + signature.parameters.len(), code, &signature.throws));
         self.scope = outer;
         let number = self.output.add_function(compiled?);
-        let mut code = code![Op::New(self.lambda_class(self.symbols.erasure(&interface), captured.len(), number)?)];
+        let mut code = self.new_lambda(self.symbols.erasure(&interface), captured.len(), number)?;
+        for Local { slot, variable, .. } in locals.iter().filter(|local| !local.is_captured) {
+            let state = &self.variables[*variable];
+            code.push(
+                state
+                    .captured_at
+                    .clone()
+                    .filter(|_| state.starts_unset)
+                    .map(|(_, at, name)| Step::Use(*slot, at, name)),
+            );
+        }
         for (slot, value) in (0..).zip(captured) {
             code.push(code![Op::Duplicate, value, Op::PutField(slot)]);
         }
         Ok(Typed::new(at, code, Type::Null))
     }
 
-    pub(super) fn lambda_class(&mut self, interface: Type, fields: usize, function: u32) -> Checked<u32> {
+    pub(super) fn new_lambda(&mut self, interface: Type, fields: usize, function: u32) -> Checked<Code> {
         let class = self.symbols.add_lambda(self.scope.place.clone(), interface, fields)?;
-        Ok(self.output.instantiate(&self.symbols, class, Some(function)))
+        Ok(code![self.initialize(class), Op::New(self.output.instantiate(&self.symbols, class, Some(function)))])
     }
 
     /// Slot 0 is the lambda's object. The code begins by copying its fields to locals.
@@ -185,7 +201,7 @@ impl<'a> Compiler<'a> {
         function: &Functional<'a>,
         signature: &Signature,
         has_this: bool,
-        locals: Vec<Local>,
+        locals: &[Local],
     ) -> Checked<Code> {
         let (at, mut code) = (function.at, Code::default());
         for (slot, of) in (1..).zip(&signature.parameters) {
@@ -193,18 +209,18 @@ impl<'a> Compiler<'a> {
                 code.push(code![Op::Load(slot), Op::Cast(self.output.class(&self.symbols, of)), Op::Pop]);
             }
         }
+        let first = self.scope.slots as u16;
+        self.scope.this = has_this.then(|| self.scope.slot());
+        for Local { name, of, variable, .. } in locals.iter().cloned() {
+            self.scope.add_local(name, of, variable, true);
+        }
+        for slot in first..self.scope.slots as u16 {
+            code.push(code![Op::Load(0), Op::GetField(slot - first), Op::Store(slot)]);
+        }
         let body = match &function.kind {
             Form::Reference(of, name) => self.referenced_call(at, of, name, signature)?,
             Form::Choice(_) => return self.error(at, message!("java-not-a-value")),
             Form::Lambda(Lambda { parameters, body, .. }) => {
-                let first = self.scope.slots as u16;
-                self.scope.this = has_this.then(|| self.scope.slot());
-                for Local { name, of, variable, .. } in locals {
-                    self.scope.add_local(name, of, variable, true);
-                }
-                for slot in first..self.scope.slots as u16 {
-                    code.push(code![Op::Load(0), Op::GetField(slot - first), Op::Store(slot)]);
-                }
                 for ((slot, parameter), of) in (1..).zip(parameters).zip(&signature.parameters) {
                     let declared = parameter
                         .declared

@@ -27,7 +27,7 @@ mod types;
 mod variables;
 
 use self::code::{Code, code};
-use self::inference::Inference;
+use self::inference::{CLASS_STEPS, Inference};
 use self::output::Output;
 use self::scope::{Scope, VariableState};
 use self::symbols::{ClassId, FieldId, MethodId, Symbols};
@@ -129,6 +129,10 @@ impl<'a> Compiler<'a> {
         let (known, start) = (self.known()?, self.start(self.symbols.library_units)?);
         self.compile_reachable();
         self.errors.extend(self.variables.iter().filter_map(VariableState::capture_error));
+        // A function with an error has not been read to its end.
+        if self.errors.is_empty() {
+            self.check_final_fields()?;
+        }
         Ok(start.map(|start| std::mem::take(&mut self.output).finish(&self.symbols, known, start)))
     }
 
@@ -143,7 +147,16 @@ impl<'a> Compiler<'a> {
             let Some((body, number)) = self.output.pending.pop() else { return };
             match self.function(body) {
                 Ok(function) => self.output.functions[number as usize] = function,
-                Err(error) => self.errors.push(error),
+                // Finding a suggestion takes long.
+                Err(error) if !self.inference.spend(CLASS_STEPS) => self.errors.push(error),
+                Err(Error { unit, at, .. }) => {
+                    let (unit, at) = if self.symbols.is_library(unit) {
+                        (self.symbols.library_units, Position { line: 1, column: 1 })
+                    } else {
+                        (unit, at)
+                    };
+                    return self.errors.push(Error::new(unit, at, message!("java-too-complex")));
+                }
             }
         }
     }
@@ -230,7 +243,7 @@ impl<'a> Compiler<'a> {
         let Some(main) = self.symbols.methods.iter().position(is_main) else { return Ok(None) };
         let call = code![Op::Load(1), self.invoke(main, false)?];
         let (run, interface) = (self.output.add_glue(2, call), self.symbols.required(INTERNAL_PACKAGE, "Main")?);
-        let object = Op::New(self.lambda_class(Type::raw(interface), 0, run)?);
+        let object = self.new_lambda(Type::raw(interface), 0, run)?;
         let launch = Op::Call(self.internal("Launcher", "runMain")?);
         Ok(Some(self.output.add_glue(0, code![object, launch])))
     }

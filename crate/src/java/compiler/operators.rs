@@ -63,7 +63,7 @@ impl<'a> Compiler<'a> {
         let (one, other) = (self.symbols.unboxed(&left.of), self.symbols.unboxed(&right.of));
         let is_shift = matches!(operator, ShiftLeft | ShiftRight | ShiftRightUnsigned);
         let is_bitwise = matches!(operator, And | Or | Xor);
-        let of = match (one.or(other.filter(|_| is_equality)), other.or(one.filter(|_| is_equality))) {
+        let of = match (one, other) {
             (Some(Primitive::Boolean), Some(Primitive::Boolean)) if is_equality || is_bitwise => {
                 Some(Primitive::Boolean)
             }
@@ -75,7 +75,7 @@ impl<'a> Compiler<'a> {
             }
             _ => None,
         };
-        let Some(of) = of.filter(|_| left.of != Type::Null && right.of != Type::Null) else {
+        let Some(of) = of else {
             let symbol = OPERATORS.iter().find(|(known, ..)| *known == operator).map_or("", |(_, symbol, _)| symbol);
             return self.error(
                 at,
@@ -87,7 +87,10 @@ impl<'a> Compiler<'a> {
                 ),
             );
         };
-        let (left, right) = (self.cast(left, &Type::Primitive(of))?, self.cast(right, &Type::Primitive(of))?);
+        let [left, right] = [left, right].map(|side| {
+            let side = self.unbox(side);
+            self.converted(side, of)
+        });
         let result = if is_equality || matches!(operator, Less | LessOrEqual | Greater | GreaterOrEqual) {
             Primitive::Boolean
         } else {
@@ -156,8 +159,12 @@ impl<'a> Compiler<'a> {
         let then = self.with_bindings(&condition.bindings[1], |this| this.value(then, wanted))?;
         let otherwise = self.with_bindings(&condition.bindings[0], |this| this.value(otherwise, wanted))?;
         let joined = self.joined_type(&[&then, &otherwise]).unwrap_or(Type::Null);
-        let is_numeric = [&then, &otherwise].iter().all(|side| self.symbols.unboxed(&side.of).is_some())
+        // With a generic method in a branch it is not numeric, even if that returns a box.
+        let is_numeric = [&then, &otherwise]
+            .iter()
+            .all(|side| side.of == Type::Null || (self.symbols.unboxed(&side.of).is_some() && !side.is_inferred))
             && self.symbols.unboxed(&joined).is_some();
+        let branches = [&then, &otherwise].into_iter().filter(|_| !is_numeric).flat_map(Typed::alternatives).collect();
         let of = wanted
             .filter(|wanted| !is_numeric && wanted.is_reference() && !wanted.has_unknowns())
             .map_or(joined, |wanted| wanted.without_wildcard().clone());
@@ -167,7 +174,7 @@ impl<'a> Compiler<'a> {
         {
             return Ok(if *value == true.into() { then } else { otherwise });
         }
-        Ok(Typed::new(at, condition.code.then(Code::branch(then.code, otherwise.code)), of))
+        Ok(Typed { branches, ..Typed::new(at, condition.code.then(Code::branch(then.code, otherwise.code)), of) })
     }
 
     /// The type of an expression with these alternatives.

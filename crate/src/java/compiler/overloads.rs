@@ -1,6 +1,7 @@
 //! Chooses among the methods of one name.
 
 use super::calls::Argument;
+use super::expressions::Typed;
 use super::foreign::or_missing;
 use super::symbols::MethodId;
 use super::types::{Signature, Type};
@@ -140,7 +141,16 @@ impl<'a> Compiler<'a> {
 
     fn accepts(&mut self, parameter: &Type, argument: &Argument<'a>, may_box: bool) -> bool {
         match argument {
-            Argument::Typed(typed) => self.is_convertible(&typed.of, parameter, may_box),
+            Argument::Typed(typed) | Argument::Choice(typed, _) => {
+                // The type arguments of a branch were inferred without a target, so their common type is tried first.
+                let is_whole = typed.branches.iter().all(|of| of.is_reference() && parameter.is_reference());
+                let mark = self.inference.mark();
+                (is_whole && self.is_convertible(&typed.of, parameter, may_box)) || {
+                    self.inference.undo(mark);
+                    !typed.branches.is_empty()
+                        && typed.branches.iter().all(|of| self.is_convertible(of, parameter, may_box))
+                }
+            }
             Argument::Function(function) => self.may_implement(function, parameter),
             Argument::Call(call) if parameter.is_reference() => self.is_convertible(&call.result, parameter, may_box),
             Argument::Call(call) => {
@@ -172,49 +182,57 @@ impl<'a> Compiler<'a> {
                 symbols.is_erased_subtype(one, other) || (is_function(index) && !symbols.is_erased_subtype(other, one))
             })
         };
-        let mut best: Vec<_> = applicable
+        let best = applicable
             .iter()
             .zip(&signatures)
-            .filter(|(_, one)| signatures.iter().all(|other| is_as_specific(one, other)))
-            .collect();
+            .filter(|(_, one)| signatures.iter().all(|other| is_as_specific(one, other)));
         // A lambda that has a value prefers an interface that takes it, as `Callable` does.
-        best.shared_sort_by_key(|(_, signature)| {
-            signature
-                .parameters
-                .iter()
-                .filter_map(|of| symbols.function_type(of))
-                .filter(|function| function.result == Type::Void)
-                .count()
+        let voids = |signature: &Signature| {
+            let functions = signature.parameters.iter().filter_map(|of| symbols.function_type(of));
+            functions.filter(|function| function.result == Type::Void).count()
+        };
+        let mut best: Vec<(usize, MethodId)> = best.map(|(method, signature)| (voids(signature), *method)).collect();
+        best.shared_sort();
+        let (mut first_error, ambiguous) = (None, |this: &Self| {
+            this.error(at, message!("java-ambiguous", methods = this.method_list(applicable, &candidates.receiver)))
         });
-        let best: Vec<MethodId> = best.into_iter().map(|(method, _)| *method).collect();
-        let mut first_error = None;
-        for method in &best {
-            let mark = self.inference.mark();
+        for (rank, method) in &best {
+            // Java also compares the results of lambdas. A call that needs that is refused.
+            let mut rivals = best.iter().filter(|(same, other)| same == rank && other > method);
+            let has_rival = rivals.any(|(_, other)| self.fits(*other, candidates, arguments, phase));
+            let (mark, guesses) = (self.inference.mark(), self.inference.guesses);
             let Some(selected) = self.apply(*method, candidates, arguments, phase) else { continue };
-            match if best.len() == 1 { Ok(()) } else { self.try_functions(&selected, arguments) } {
-                Ok(()) => return Ok(selected),
-                Err(error) => first_error = Some(error).filter(|_| first_error.is_none()).or(first_error),
+            let is_guess = applicable.len() > 1 && self.inference.guesses > guesses;
+            match if best.len() == 1 { Ok(Vec::new()) } else { self.try_functions(&selected, arguments) } {
+                Ok(_) if has_rival || is_guess => return ambiguous(self),
+                Ok(compiled) => {
+                    compiled.into_iter().for_each(|(index, typed)| arguments[index] = Argument::Typed(typed));
+                    return Ok(selected);
+                }
+                Err(error) => first_error = first_error.or(Some(error)),
             }
             self.inference.undo(mark);
         }
-        first_error.map_or_else(
-            || self.error(at, message!("java-ambiguous", methods = self.method_list(applicable, &candidates.receiver))),
-            Err,
-        )
+        first_error.map_or_else(|| ambiguous(self), Err)
     }
 
-    /// Only their bodies can decide, so this compiles the lambdas. It keeps them if all fit.
-    fn try_functions(&mut self, selected: &Selected, arguments: &mut [Argument<'a>]) -> Checked<()> {
+    fn fits(&mut self, method: MethodId, candidates: &Candidates, arguments: &[Argument<'a>], phase: Phase) -> bool {
+        let mark = self.inference.mark();
+        let selected = self.apply(method, candidates, arguments, phase);
+        let fits = selected.is_some_and(|selected| self.try_functions(&selected, arguments).is_ok());
+        self.inference.undo(mark);
+        fits
+    }
+
+    /// Only their bodies can decide, so this compiles the lambdas.
+    fn try_functions(&mut self, selected: &Selected, arguments: &[Argument<'a>]) -> Checked<Vec<(usize, Typed)>> {
         let mut compiled = Vec::new();
         for (index, argument) in arguments.iter().enumerate() {
             if let Argument::Function(function) = argument {
-                compiled.push((
-                    index,
-                    self.function_object(function, parameter_at(&selected.signature, index, selected.is_spread))?,
-                ));
+                let parameter = parameter_at(&selected.signature, index, selected.is_spread);
+                compiled.push((index, self.function_object(function, parameter)?));
             }
         }
-        compiled.into_iter().for_each(|(index, typed)| arguments[index] = Argument::Typed(typed));
-        Ok(())
+        Ok(compiled)
     }
 }

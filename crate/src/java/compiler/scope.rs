@@ -1,7 +1,7 @@
 //! The function that is being compiled: its local variables, and what its statements can jump to or throw.
 
 use super::Error;
-use super::code::{Code, code};
+use super::code::Code;
 use super::symbols::{ClassId, Place, Symbols};
 use super::types::Type;
 use crate::java::bytecode::{Address, DebugVariable, Line, Op};
@@ -111,12 +111,16 @@ impl Scope {
 
     /// The classes around the code, the innermost first, each with the code that loads its instance if there is one.
     pub fn enclosing(&self, symbols: &Symbols<'_>) -> Vec<(ClassId, Option<Code>)> {
-        let first = self.place.class.map(|class| (class, self.this.map(|slot| code![Op::Load(slot)])));
-        let outer = |(class, instance): &(ClassId, Option<Code>)| {
-            let class = &symbols.classes[*class];
-            let through = instance.clone().zip(class.outer_field);
-            Some((class.place.class?, through.map(|(code, field)| code.then(Op::GetField(symbols.slot(field))))))
-        };
-        std::iter::successors(first, outer).collect()
+        self.place.class.map_or_else(Vec::new, |class| enclosing(symbols, class, self.this.map(Op::Load)))
     }
+}
+
+/// A class and those around it, each with the code that loads its instance if there is one.
+pub fn enclosing(symbols: &Symbols<'_>, class: ClassId, instance: Option<Op>) -> Vec<(ClassId, Option<Code>)> {
+    let outer = |(class, instance): &(ClassId, Option<Code>)| {
+        let class = &symbols.classes[*class];
+        let through = instance.clone().zip(class.outer_field);
+        Some((class.place.class?, through.map(|(code, field)| code.then(Op::GetField(symbols.slot(field))))))
+    };
+    std::iter::successors(Some((class, instance.map(Code::from))), outer).collect()
 }

@@ -90,7 +90,10 @@ impl<'a> Compiler<'a> {
             Kind::Expression(expression) => Flow::plain(self.effect(expression)?),
             Kind::If { condition, then, otherwise } => self.if_statement(condition, then, otherwise.as_deref())?,
             Kind::Loop { start, condition, steps, body, tests_first } => {
-                self.scoped(|this| this.while_loop(labels, start, condition.as_ref(), steps, body, *tests_first))?
+                let (flow, bindings) =
+                    self.scoped(|this| this.while_loop(labels, start, condition.as_ref(), steps, body, *tests_first))?;
+                self.scope.locals.extend(bindings);
+                flow
             }
             Kind::ForEach { variable, of, body } => self.scoped(|this| this.for_each(labels, variable, of, body))?,
             Kind::Switch(switch) => self.switch_statement(switch)?,
@@ -163,6 +166,7 @@ impl<'a> Compiler<'a> {
         })
     }
 
+    /// Also returns the variables of patterns that have a value after it.
     fn while_loop(
         &mut self,
         labels: Vec<Name>,
@@ -171,23 +175,26 @@ impl<'a> Compiler<'a> {
         steps: &'a [Statement],
         body: &'a Statement,
         tests_first: bool,
-    ) -> Checked<Flow> {
+    ) -> Checked<(Flow, Vec<Local>)> {
         let start = self.sequence(start)?.code;
         let test = condition.map(|condition| self.condition(condition)).transpose()?;
+        let bindings = test.as_ref().map(|test| test.bindings[0].clone());
         let is_true = |test: &Typed| matches!(test.constant, Some(Constant::Number(_, Value::Int(1))));
         let test = test.filter(|test| !is_true(test)).map(|test| {
             let line = self.scope.line(test.at, true);
             self.scope.locals.extend(test.bindings[1].iter().filter(|_| tests_first).cloned());
             code![line, test.code]
         });
-        let is_endless = test.is_none();
+        let may_skip = test.is_some() && tests_first;
         let steps = self.sequence(steps)?.code;
         let (before, after) = if tests_first { (test, None) } else { (None, test) };
-        let flow = self.loop_body(labels, before, Code::default(), body, code![steps], after)?;
-        Ok(Flow { code: start.then(flow.code), completes: flow.completes || !is_endless })
+        let (flow, has_break) = self.loop_body(labels, before, Code::default(), body, steps, after)?;
+        let flow = Flow { code: start.then(flow.code), completes: flow.completes || may_skip };
+        Ok((flow, bindings.filter(|_| !has_break).unwrap_or_default()))
     }
 
-    /// Each round tests `before`, runs `enter`, the body and `steps`, and tests `after`. It completes if it has a `break`.
+    /// Each round tests `before`, runs `enter`, the body and `steps`, and tests `after`. It completes by `after` or by a
+    /// `break`. Also returns whether it has one.
     fn loop_body(
         &mut self,
         labels: Vec<Name>,
@@ -196,12 +203,12 @@ impl<'a> Compiler<'a> {
         body: &'a Statement,
         steps: Code,
         after: Option<Code>,
-    ) -> Checked<Flow> {
+    ) -> Checked<(Flow, bool)> {
         let (on_break, on_continue, on_end) = (self.new_target(), self.new_target(), self.new_target());
         self.scope.targets.push(Target::Loop { labels, on_break, on_continue });
-        let mut body = self.statement(body)?.code;
+        let Flow { code: mut body, completes } = self.statement(body)?;
         self.scope.targets.pop();
-        body.link(on_continue, body.len());
+        let tests_after = (body.link(on_continue, body.len()) || completes) && after.is_some();
         let test = |test: Option<Code>| {
             test.map(|test| code![test, Op::JumpIf(true, 1), Step::Exit(Exit { target: on_end, has_value: false })])
         };
@@ -209,7 +216,8 @@ impl<'a> Compiler<'a> {
             code![test(before), enter, body, self.scope.has_lines.then_some(Op::EndIteration), steps, test(after)];
         code.push(Op::Jump(-code.len() - 1));
         code.link(on_end, code.len());
-        Ok(Flow { completes: code.link(on_break, code.len()), code })
+        let has_break = code.link(on_break, code.len());
+        Ok((Flow { code, completes: has_break || tests_after }, has_break))
     }
 
     fn for_each(
@@ -257,7 +265,7 @@ impl<'a> Compiler<'a> {
         };
         let test = code![self.scope.line(at, true), test];
         let enter = code![self.assign(next, &declared)?, Op::Store(self.declare_variable(variable, declared)?.slot)];
-        let flow = self.loop_body(labels, Some(test), enter, body, step, None)?;
+        let (flow, _) = self.loop_body(labels, Some(test), enter, body, step, None)?;
         Ok(Flow::plain(start.then(flow.code)))
     }
 

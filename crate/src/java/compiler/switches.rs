@@ -44,12 +44,13 @@ impl<'a> Compiler<'a> {
         let Some(of) = wanted.cloned().or_else(|| self.joined_type(&values)) else {
             return self.error(at, message!("java-switch-without-value"));
         };
+        let branches = values.into_iter().flat_map(Typed::alternatives).collect();
         for (target, value) in yields {
             code.link(target, code.len());
             code.push(code![self.assign(value, &of)?, exit(end)]);
         }
         code.link(end, code.len());
-        Ok(Typed::new(at, code, of))
+        Ok(Typed { branches, ..Typed::new(at, code, of) })
     }
 
     pub(super) fn yield_value(&mut self, at: Position, value: &'a Expression) -> Checked<Flow> {
@@ -82,8 +83,7 @@ impl<'a> Compiler<'a> {
             _ if enumeration.is_some() || erased == self.symbols.string() => erased,
             _ => return self.error(at, message!("java-switch-type", found = self.symbols.text(&on.of))),
         };
-        let null_check = of.is_reference().then(|| code![Op::Duplicate, Op::Native(Native::ClassOf), Op::Pop]);
-        let mut code = code![self.assign(on, &of)?, null_check, Op::Store(slot)];
+        let mut code = if of.is_reference() { self.non_null(on) } else { self.assign(on, &of)? }.then(Op::Store(slot));
         let (targets, mut seen): (Vec<usize>, _) = (cases.iter().map(|_| self.new_target()).collect(), Vec::new());
         for (case, target) in cases.iter().zip(&targets) {
             for label in &case.labels {
@@ -103,13 +103,20 @@ impl<'a> Compiler<'a> {
         }
         let default = cases.iter().position(|case| case.labels.is_empty());
         code.push(exit(default.map_or(end, |index| targets[index])));
-        let mut completes = false;
+        let (mut completes, outer) = (false, self.scope.locals.len());
         for (case, target) in cases.iter().zip(targets) {
             code.link(target, code.len());
             let body = self.sequence(&case.body)?;
             code.push(code![body.code, (body.completes && !case.falls_through).then(|| exit(end))]);
             completes = body.completes || (completes && !case.falls_through);
+            // A later case can be reached without their declarations.
+            self.scope.locals[outer..].iter().for_each(|local| self.variables[local.variable].starts_unset = true);
         }
+        let code = self.scope.locals[outer..]
+            .iter()
+            .map(|local| Op::Unset(local.slot))
+            .fold(Code::default(), Code::then)
+            .then(code);
         let is_constant =
             |field: &&usize| self.symbols.fields[**field].declaration.is_some_and(|field| field.modifiers.is_implied);
         let has_all = enumeration

@@ -72,6 +72,8 @@ pub struct Field<'a> {
     pub declared: Type,
     /// Absent for a hidden field.
     pub declaration: Option<&'a Variable>,
+    /// Whether any code so far assigns it.
+    pub is_assigned: bool,
 }
 
 pub struct Method<'a> {
@@ -372,7 +374,7 @@ impl<'a> Symbols<'a> {
         declaration: Option<&'a Variable>,
     ) -> FieldId {
         self.classes[owner].fields.push(self.fields.len());
-        self.fields.push(Field { owner, name, declared, declaration });
+        self.fields.push(Field { owner, name, declared, declaration, is_assigned: false });
         self.fields.len() - 1
     }
 

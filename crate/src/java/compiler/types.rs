@@ -183,7 +183,14 @@ impl Symbols<'_> {
         match &self.classes[owner].type_parameters[..] {
             [] => declared.clone(),
             _ if arguments.is_empty() => self.erasure(declared),
-            variables => self.substitute(declared, variables, arguments),
+            variables => {
+                // `?` stands for a subtype of its variable's bound.
+                let bounded = |(argument, variable): (&Type, &Type)| match *argument == self.any() {
+                    true => Type::Wildcard { bound: self.erasure(variable).into(), is_lower: false },
+                    false => argument.clone(),
+                };
+                self.substitute(declared, variables, &Vec::from_iter(arguments.iter().zip(variables).map(bounded)))
+            }
         }
     }
 

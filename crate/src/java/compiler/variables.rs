@@ -6,7 +6,7 @@ use super::scope::Local;
 use super::symbols::FieldId;
 use super::types::{INT, Type};
 use super::{Checked, Compiler};
-use crate::java::bytecode::{Op, Operator};
+use crate::java::bytecode::{Op, Operator, Primitive, Value};
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
 use crate::message::message;
 
@@ -23,7 +23,7 @@ enum Storage {
     /// After code that has no value.
     Static(Code, FieldId),
     Field(Box<Typed>, FieldId),
-    Element(Code, Code),
+    Element(Box<[Typed; 2]>),
     Length(Box<Typed>),
 }
 
@@ -89,7 +89,13 @@ impl<'a> Compiler<'a> {
                 let array = self.value(array, None)?;
                 let Type::Array(element) = &array.of else { return self.error(at, message!("java-not-an-array")) };
                 let of = self.symbols.readable(element);
-                Ok(Found { at, storage: Storage::Element(self.reference(array), self.expression_as(index, &INT)?), of })
+                let index = self.value(index, Some(&INT))?;
+                let index = Typed { code: self.assign(index.clone(), &INT)?, ..index };
+                Ok(Found {
+                    at,
+                    storage: Storage::Element([Typed { code: self.reference(array.clone()), ..array }, index].into()),
+                    of,
+                })
             }
             _ => self.error(at, message!("java-not-a-variable")),
         }
@@ -206,9 +212,7 @@ impl<'a> Compiler<'a> {
                 let (name, declared) = (self.symbols.fields[id].name.clone(), self.symbols.fields[id].declared.clone());
                 let constant = self.constant_of(id).filter(|_| object.described.as_deref() == Some("\"this\""));
                 let message = self.because_null(&object, || format!("read field \"{name}\""));
-                let described = object.described.as_ref().map(|outer| {
-                    format!("{}.{name}", outer.trim_start_matches("the return value of ").trim_matches('"'))
-                });
+                let described = path_text(&object).map(|outer| format!("{outer}.{name}"));
                 (
                     code![self.reference(*object), message, Op::GetField(self.symbols.slot(id))],
                     described,
@@ -216,7 +220,17 @@ impl<'a> Compiler<'a> {
                     Some(declared),
                 )
             }
-            Storage::Element(array, index) => (code![array, index, Op::GetElement], None, None, None),
+            Storage::Element(parts) => {
+                let [array, index] = *parts;
+                let message = self.element_message(&array, "load from");
+                let position = match index.constant {
+                    Some(Constant::Number(_, Value::Int(number))) => Some(number.to_string()),
+                    _ => path_text(&index),
+                };
+                let described =
+                    path_text(&array).map(|array| format!("{array}[{}]", position.as_deref().unwrap_or("...")));
+                (code![array.code, index.code, message, Op::GetElement], described, None, None)
+            }
             Storage::Length(array) => {
                 let message = self.because_null(&array, || "read the array length".into());
                 (code![self.reference(*array), message, Op::ArrayLength], None, None, None)
@@ -228,6 +242,14 @@ impl<'a> Compiler<'a> {
             ..Typed::new(at, code, self.symbols.readable(&of))
         };
         constant.map_or(typed, |constant| self.constant(at, constant))
+    }
+
+    fn element_message(&self, array: &Typed, action: &str) -> Option<Step> {
+        self.because_null(array, || match array.of.parts() {
+            [Type::Primitive(Primitive::Byte | Primitive::Boolean)] => format!("{action} byte/boolean array"),
+            [element @ Type::Primitive(_)] => format!("{action} {} array", self.symbols.text(element)),
+            _ => format!("{action} object array"),
+        })
     }
 
     fn use_variable(&mut self, at: Position, name: Name, variable: usize, is_captured: bool) -> Option<Constant> {
@@ -312,13 +334,20 @@ impl<'a> Compiler<'a> {
                     self.because_null(object, || format!("assign field \"{}\"", self.symbols.fields[*id].name));
                 (once(self, &mut object.code), code![message, Op::PutField(self.symbols.slot(*id))])
             }
-            Storage::Element(array, index) => (code![once(self, array), once(self, index)], Op::PutElement.into()),
+            Storage::Element(parts) => {
+                let [array, index] = &mut **parts;
+                (
+                    code![once(self, &mut array.code), once(self, &mut index.code)],
+                    code![self.element_message(array, "store to"), Op::PutElement],
+                )
+            }
             Storage::Length(_) => return self.error(at, message!("java-final", name = "length")),
         };
         Ok((before, address, store))
     }
 
-    fn check_not_final(&self, at: Position, id: FieldId) -> Checked<()> {
+    fn check_not_final(&mut self, at: Position, id: FieldId) -> Checked<()> {
+        self.symbols.fields[id].is_assigned = true;
         let field = &self.symbols.fields[id];
         let is_initializing = self.scope.is_constructor && self.scope.place.class == Some(field.owner);
         match field.declaration {
@@ -328,6 +357,11 @@ impl<'a> Compiler<'a> {
             _ => Ok(()),
         }
     }
+}
+
+/// What the JVM calls a value within the description of another.
+fn path_text(value: &Typed) -> Option<String> {
+    Some(value.described.as_ref()?.trim_start_matches("the return value of ").trim_matches('"').to_string())
 }
 
 fn may_be_constant(expression: &Expression) -> bool {

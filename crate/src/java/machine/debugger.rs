@@ -124,9 +124,9 @@ impl Inspector<'_> {
                 Address::Local { slot, .. } => local(slot)?,
                 Address::Field(slot) => heap.get(local(origin.this?)?).ok()?.content.get(slot.into())?,
                 // A static initializer has probably not reached a field that still has its initial value.
-                Address::Static(index) => *statics
-                    .get(index as usize)
-                    .filter(|value| !function.is_initializer || code.statics.get(index as usize) != Some(value))?,
+                Address::Static(index) => *statics.get(index as usize).filter(|value| {
+                    function.initializes.is_none() || code.statics.get(index as usize) != Some(value)
+                })?,
             };
             let is_hidden = index >= locals && declared[..locals].iter().any(|local| local.name == *name);
             (value != Value::Unset && !name.is_empty()).then(|| Variable {

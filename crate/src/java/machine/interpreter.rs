@@ -1,17 +1,20 @@
 //! Executes the instructions of one thread for one time slice.
 
 use super::heap::{Content, HEAP_BYTES_MAX};
-use super::{Clock, Fault, Frame, Handler, Host, Machine, Outcome, STOPS_MAX, Thread};
+use super::{Clock, Fault, Frame, Handler, Host, Initialization, Machine, Outcome, STOPS_MAX, Thread};
 use crate::java::arithmetic;
 use crate::java::bytecode::{Bytecode, Class, Element, Line, Op, Value};
+use crate::message::message;
 
 const INSTRUCTION_NS: u64 = 20;
 /// One millisecond.
 const SLICE_INSTRUCTIONS: u64 = 50_000;
 /// Work on an array or string counts as one instruction for this many bytes.
 const BYTES_PER_INSTRUCTION: usize = 32;
+/// How often a thread checks whether another has finished a static initializer.
+const INITIALIZER_POLL_US: u64 = 1_000;
 /// About as deep as a JVM's default stack.
-const FRAMES_MAX: usize = 10_000;
+const FRAMES_MAX: usize = 20_000;
 
 pub(super) struct Slice<'a> {
     pub machine: &'a mut Machine,
@@ -65,7 +68,8 @@ impl<'a> Slice<'a> {
     pub fn is_atomic(&self) -> bool {
         let mut functions =
             self.thread.frames.iter().filter_map(|frame| self.code.functions.get(frame.function as usize));
-        functions.clone().next_back().is_some_and(|top| top.origin.is_none()) || functions.any(|one| one.is_initializer)
+        functions.clone().next_back().is_some_and(|top| top.origin.is_none())
+            || functions.any(|one| one.initializes.is_some())
     }
 
     pub fn run(&mut self) -> Outcome<()> {
@@ -144,12 +148,7 @@ impl<'a> Slice<'a> {
                 *self.machine.statics.get_mut(index as usize).ok_or(Fault::Invalid)? = self.pop()?;
                 return Ok(());
             }
-            Op::Initialize(class) => {
-                let has_started = self.machine.initialized.get_mut(class as usize).ok_or(Fault::Invalid)?;
-                let initializer =
-                    if std::mem::replace(has_started, true) { None } else { self.class(class)?.initializer };
-                return initializer.map_or(Ok(()), |function| self.call(function));
-            }
+            Op::Initialize(class) => return self.initialize(class),
             Op::New(class) => self.allocate(class, Content::Values(self.class(class)?.fields.clone())),
             Op::NewArray { class, dimensions } => {
                 let lengths = self.thread.stack.split_off(self.base_of(dimensions.into())?);
@@ -267,7 +266,7 @@ impl<'a> Slice<'a> {
     fn leave(&mut self) -> Outcome<()> {
         let (result, frame) = (self.pop()?, self.thread.frames.pop().ok_or(Fault::Invalid)?);
         self.thread.stack.truncate(frame.base as usize);
-        if !self.code.functions.get(frame.function as usize).ok_or(Fault::Invalid)?.is_initializer {
+        if !self.end_initializer(frame, Initialization::Done) {
             self.thread.stack.push(result);
         }
         if self.thread.frames.is_empty() {
@@ -281,14 +280,44 @@ impl<'a> Slice<'a> {
         let exception = self.pop()?;
         self.machine.heap.get(exception)?;
         let Handler { frames, stack, target } = self.thread.handlers.pop().ok_or(Fault::Invalid)?;
-        self.thread.frames.truncate(frames as usize);
+        for frame in self.thread.frames.split_off(self.thread.frames.len().min(frames as usize)) {
+            self.end_initializer(frame, Initialization::Failed);
+        }
         self.thread.stack.truncate(stack as usize);
         self.thread.stack.push(exception);
         self.frame()?.next = target;
         Ok(())
     }
 
-    // --- objects ---
+    // --- classes and objects ---
+
+    fn initialize(&mut self, class: u32) -> Outcome<()> {
+        match *self.machine.initializations.get(class as usize).ok_or(Fault::Invalid)? {
+            Initialization::Pending => {
+                self.call(self.class(class)?.initializer.ok_or(Fault::Invalid)?)?;
+                self.machine.initializations[class as usize] = Initialization::Running(self.number);
+            }
+            Initialization::Running(thread) if thread != self.number => {
+                self.frame()?.next -= 1;
+                self.thread.runs_at_us = Some(self.end_us() + INITIALIZER_POLL_US);
+                (self.thread.is_parked, self.checks_at) = (true, 0);
+            }
+            Initialization::Failed => {
+                return Err(Fault::Stop(message!("java-failed-class", name = self.class(class)?.name)));
+            }
+            Initialization::Running(_) | Initialization::Done => {}
+        }
+        Ok(())
+    }
+
+    /// Returns whether the frame is that of a static initializer.
+    fn end_initializer(&mut self, frame: Frame, outcome: Initialization) -> bool {
+        let class = self.code.functions.get(frame.function as usize).and_then(|function| function.initializes);
+        class
+            .and_then(|class| self.machine.initializations.get_mut(class as usize))
+            .map(|state| *state = outcome)
+            .is_some()
+    }
 
     pub fn class(&self, class: u32) -> Outcome<&'a Class> {
         self.code.classes.get(class as usize).ok_or(Fault::Invalid)

@@ -34,8 +34,8 @@ pub(crate) struct Machine {
     /// Parallel to the literals. Null until the first use.
     literals: Vec<Value>,
     interned: BTreeMap<Vec<u16>, Value>,
-    /// By class: whether its static initializer has started.
-    initialized: Vec<bool>,
+    /// By class.
+    initializations: Vec<Initialization>,
     /// The slot of a thread that has ended is used again.
     threads: Vec<Thread>,
     /// A thread whose slice ended inside the library, whose code must stay atomic.
@@ -59,6 +59,15 @@ pub(crate) enum Exit {
         why: Message,
         at: Option<Location>,
     },
+}
+
+#[derive(Debug, Clone, Copy)]
+enum Initialization {
+    Pending,
+    /// In this thread.
+    Running(u32),
+    Done,
+    Failed,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -150,7 +159,7 @@ impl Machine {
             statics: code.statics.clone(),
             literals: vec![Value::Null; code.strings.len()],
             interned: BTreeMap::new(),
-            initialized: vec![false; code.classes.len()],
+            initializations: vec![Initialization::Pending; code.classes.len()],
             threads: Vec::new(),
             pinned: None,
             rng: Rng::new(seed),

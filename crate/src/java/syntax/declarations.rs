@@ -1,7 +1,9 @@
 //! Parses files, classes and their members.
 
+use std::mem::take;
+
 use super::tree::*;
-use super::{Parsed, Parser, implied};
+use super::{DEPTH_MAX, Parsed, Parser, implied};
 use crate::message::message;
 
 impl Parser<'_> {
@@ -54,6 +56,9 @@ impl Parser<'_> {
         class.type_parameters = self.type_parameters()?;
         let (components, is_variadic) =
             if kind == ClassKind::Record { self.parameters()? } else { (Vec::new(), false) };
+        if components.len() > DEPTH_MAX {
+            return Err(self.error(message!("java-too-complex")));
+        }
         if kind == ClassKind::Class && self.eat("extends") {
             class.superclass = Some(self.type_name()?);
         }
@@ -70,11 +75,20 @@ impl Parser<'_> {
 
     pub(super) fn anonymous_class(&mut self) -> Parsed<Option<ClassDeclaration>> {
         let mut class = ClassDeclaration { at: self.at(), ..Default::default() };
-        if self.peek(0) == "{" { self.class_body(&mut class, &[]).map(|()| Some(class)) } else { Ok(None) }
+        if self.peek(0) == "{" {
+            self.class_body(&mut class, &[]).map(|()| Some(self.numbered(class)))
+        } else {
+            Ok(None)
+        }
+    }
+
+    pub(super) fn numbered(&mut self, class: ClassDeclaration) -> ClassDeclaration {
+        self.local_classes.push(class.name.clone());
+        ClassDeclaration { number: self.local_classes.iter().filter(|name| **name == class.name).count(), ..class }
     }
 
     fn class_body(&mut self, class: &mut ClassDeclaration, components: &[Variable]) -> Parsed<()> {
-        let (start, returns) = (self.next, std::mem::take(&mut self.returns));
+        let (start, outer) = (self.next, (take(&mut self.returns), take(&mut self.local_classes)));
         self.expect("{")?;
         if class.kind == ClassKind::Enum {
             self.nested(|parser| parser.enum_constants(class))?;
@@ -90,7 +104,7 @@ impl Parser<'_> {
         if self.depth > 1 {
             class.mentioned = self.names_since(start);
         }
-        self.returns = returns;
+        (self.returns, self.local_classes) = outer;
         Ok(())
     }
 

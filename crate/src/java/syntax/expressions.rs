@@ -182,7 +182,8 @@ impl Parser<'_> {
             ("true" | "false", _) => Kind::Constant(Constant::Number(Primitive::Boolean, (text == "true").into())),
             ("null", _) => Kind::Null,
             ("new", _) => self.creation(None)?,
-            ("switch", _) => Kind::Switch(self.switch(true)?),
+            // Compiling it takes as much stack as several levels of other code.
+            ("switch", _) => Kind::Switch(self.nested(|parser| parser.nested(|parser| parser.switch(true)))?),
             _ if self.peek(0) == "(" && (is_name || matches!(text, "this" | "super")) => Kind::Call {
                 receiver: None,
                 type_arguments: Vec::new(),

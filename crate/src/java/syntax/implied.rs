@@ -28,22 +28,23 @@ pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable],
             class.members.splice(..0, fields.map(Member::Field));
         }
     }
-    let is_canonical = |method: &MethodDeclaration| {
-        class.kind != ClassKind::Record
-            || method.parameters.iter().map(|one| &one.name).eq(components.iter().map(|one| &one.name))
-    };
-    if !declared(class, CONSTRUCTOR).any(is_canonical) {
+    let is_record = class.kind == ClassKind::Record;
+    let is_canonical = |method: &MethodDeclaration| have_same_types(&method.parameters, components);
+    for member in &mut class.members {
+        if let Member::Method(method) = member
+            && is_record
+            && method.result.is_none()
+            && is_canonical(method)
+        {
+            method.is_variadic = is_variadic;
+        }
+    }
+    if !declared(class, CONSTRUCTOR).any(|method| !is_record || is_canonical(method)) {
         let constructor = canonical_constructor(class.at, implied(false), components, Vec::new());
         class.members.push(Member::Method(MethodDeclaration { is_variadic, ..constructor }));
     }
     for method in methods {
-        let has_same_parameters = |other: &MethodDeclaration| match (&method.parameters[..], &other.parameters[..]) {
-            ([Variable { declared: Some(one), .. }], [Variable { declared: Some(other), .. }]) => {
-                ["Object", "String"].iter().any(|name| one.is(name) && other.is(name))
-            }
-            (own, others) => own.len() == others.len(),
-        };
-        if !declared(class, &method.name).any(has_same_parameters) {
+        if !declared(class, &method.name).any(|other| have_same_types(&method.parameters, &other.parameters)) {
             class.members.push(Member::Method(method));
         }
     }
@@ -86,6 +87,19 @@ fn declared<'a>(class: &'a ClassDeclaration, name: &'a str) -> impl Iterator<Ite
         Member::Method(method) if &*method.name == name => Some(method),
         _ => None,
     })
+}
+
+/// By their simple names.
+fn have_same_types(first: &[Variable], second: &[Variable]) -> bool {
+    fn erased(of: &TypeName) -> String {
+        match of {
+            TypeName::Named { path, .. } => path.last().map(Name::to_string).unwrap_or_default(),
+            TypeName::Array(element) => erased(element) + "[]",
+            TypeName::Wildcard { .. } => String::new(),
+        }
+    }
+    let erase = |variable: &Variable| variable.declared.as_ref().map(erased);
+    first.iter().map(erase).eq(second.iter().map(erase))
 }
 
 fn implied(is_static: bool) -> Modifiers {

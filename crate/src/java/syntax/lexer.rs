@@ -29,6 +29,15 @@ pub enum TokenKind {
 pub fn tokens(source: &str, line: u32) -> Parsed<Vec<Token<'_>>> {
     let mut lexer = Lexer { rest: source, at: Position { line, column: 1 } };
     let mut tokens: Vec<Token<'_>> = Vec::new();
+    // Java decodes these before it splits the source, so they end a comment or begin an escape sequence.
+    for (start, _) in source.match_indices("\\u00").filter(|(start, _)| !source[..*start].ends_with('\\')) {
+        if let Some(escape) =
+            source.get(start..start + 6).filter(|one| matches!(&*one[4..].to_lowercase(), "0a" | "0d" | "5c"))
+        {
+            let message = message!("java-unsupported", what = format!("`{escape}`"));
+            return Err(SyntaxError { at: lexer.at.after(&source[..start]), message });
+        }
+    }
     loop {
         lexer.skip_blanks()?;
         let (at, rest, start) = (lexer.at, lexer.rest, source.len() - lexer.rest.len());

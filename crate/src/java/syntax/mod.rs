@@ -99,6 +99,8 @@ struct Parser<'a> {
     /// The depth of the deepest node in the expression that is being parsed.
     deepest: usize,
     returns: Returns,
+    /// The names of the classes so far in the code of the innermost class.
+    local_classes: Vec<Name>,
 }
 
 /// The `return` statements of the innermost lambda or method so far.
@@ -114,7 +116,15 @@ impl<'a> Parser<'a> {
         let keywords: Vec<&str> = KEYWORDS.split(' ').collect();
         let is_keyword = |word: &str| keywords.binary_search(&word).is_ok() || primitive_named(word).is_some();
         let is_name = tokens.iter().map(|token| token.kind == TokenKind::Word && !is_keyword(token.text)).collect();
-        Ok(Parser { tokens, is_name, next: 0, depth: 0, deepest: 0, returns: Returns::default() })
+        Ok(Parser {
+            tokens,
+            is_name,
+            next: 0,
+            depth: 0,
+            deepest: 0,
+            returns: Returns::default(),
+            local_classes: Vec::new(),
+        })
     }
 
     fn token(&self, index: usize) -> &Token<'a> {

@@ -104,7 +104,8 @@ impl Parser<'_> {
         let has_modifiers = matches!(self.peek(0), "final" | "abstract" | "@");
         let modifiers = if has_modifiers { self.modifiers()? } else { Modifiers::default() };
         let kind = if self.begins_class() {
-            Kind::Class(self.class(modifiers)?.into())
+            let class = self.class(modifiers)?;
+            Kind::Class(self.numbered(class).into())
         } else if has_modifiers || self.begins_variable() {
             let declared = self.type_name()?;
             Kind::Variables(self.declarators(&modifiers, Some(declared))?)

@@ -66,6 +66,8 @@ pub struct ClassDeclaration {
     pub at: Position,
     /// Empty for an anonymous class.
     pub name: Name,
+    /// For a class in code: its number among those of its name in the class around it.
+    pub number: usize,
     pub kind: ClassKind,
     pub modifiers: Modifiers,
     pub type_parameters: Vec<TypeParameter>,

@@ -1,7 +1,7 @@
 //! Parses types and modifiers.
 
 use super::tree::{Access, Modifiers, Name, TypeName, TypeParameter, primitive_named};
-use super::{Parsed, Parser};
+use super::{DEPTH_MAX, Parsed, Parser};
 use crate::message::message;
 
 impl Parser<'_> {
@@ -73,6 +73,7 @@ impl Parser<'_> {
             index = is_part(index).then_some(index + 1)?;
             let mut open = 0;
             while open > 0 || self.token(index).text == "<" {
+                (open <= DEPTH_MAX).then_some(())?;
                 match self.token(index).text {
                     "<" => open += 1,
                     ">" => open -= 1,
