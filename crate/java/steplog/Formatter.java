@@ -1,9 +1,14 @@
 // String.format and printf. An instance is one format specifier.
 package steplog;
 
+import java.text.SimpleDateFormat;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.TemporalAccessor;
 import java.util.*;
 
 public final class Formatter {
+    private static final String TIME_SUFFIXES = "FTRYmdHMSL",
+        TIME_PATTERNS = "yyyy-MM-dd HH:mm:ss HH:mm yyyy MM dd HH mm ss SSS";
     private final String source;
     private String flags = "";
     private int end;
@@ -51,13 +56,17 @@ public final class Formatter {
             char culprit = isComplete ? conversion : format.charAt(Math.min(begin + 1, format.length() - 1));
             throw new UnknownFormatConversionException("" + culprit);
         }
+        if (conversion == 't' && end + 1 < format.length()) end++;
         source = format.substring(begin, ++end);
-        if (precision >= 0 && "doxXcCn%".indexOf(conversion) >= 0) throw new IllegalFormatPrecisionException(precision);
+        if (precision >= 0 && "doxXcCnt%".contains("" + conversion)) {
+            throw new IllegalFormatPrecisionException(precision);
+        }
         String allowed = switch (conversion) {
-            case 'd', 'f' -> "-<0+ ,(";
+            case 'd', 'f', 'g', 'G' -> "-<0+ ,(";
             case 'e', 'E' -> "-<0+ (";
             case 'o', 'x', 'X' -> "-<0#";
-            case 's', 'S', 'b', 'B', 'c', 'C' -> "-<";
+            case 's', 'S', 'b', 'B', 'c', 'C', 'h', 'H' -> "-<";
+            case 't' -> TIME_SUFFIXES.contains(source.substring(source.length() - 1)) ? "-<" : null;
             case '%', 'n' -> "-";
             default -> null;
         };
@@ -78,7 +87,8 @@ public final class Formatter {
     private String convert(Object arg) {
         char kind = Character.toLowerCase(conversion);
         if (kind == 'n' || kind == '%') return kind == 'n' ? "\n" : "%";
-        if (kind == 'b' || kind == 's' || arg == null) {
+        if (kind == 'h' && arg != null) arg = Integer.toHexString(arg.hashCode());
+        if (kind == 'b' || kind == 's' || kind == 'h' || arg == null) {
             String text = kind == 'b' && !(arg instanceof Boolean) ? "" + (arg != null) : "" + arg;
             return precision >= 0 && precision < text.length() ? text.substring(0, precision) : text;
         }
@@ -90,19 +100,31 @@ public final class Formatter {
         if (kind == 'd' && bits > 0) return signed(whole < 0, Long.toString(whole).substring(whole < 0 ? 1 : 0), "");
         if (kind == 'x' && bits > 0) return fill(has('#') ? "0x" : "", Long.toHexString(unsigned));
         if (kind == 'o' && bits > 0) return fill(has('#') ? "0" : "", Long.toOctalString(unsigned));
-        if ((kind == 'e' || kind == 'f') && (arg instanceof Double || arg instanceof Float)) {
+        if (kind == 't') return time(arg instanceof Calendar calendar ? calendar.getTime() : arg);
+        if (kind >= 'e' && kind <= 'g' && (arg instanceof Double || arg instanceof Float)) {
             return real(((Number) arg).doubleValue(), precision < 0 ? 6 : precision);
         }
         throw new IllegalFormatConversionException(kind, arg.getClass());
+    }
+    private String time(Object arg) {
+        char suffix = source.charAt(source.length() - 1);
+        String pattern = TIME_PATTERNS.split(" ")[TIME_SUFFIXES.indexOf(suffix)];
+        if (arg instanceof Date || arg instanceof Long) return new SimpleDateFormat(pattern).format(arg);
+        if (arg instanceof TemporalAccessor value) return DateTimeFormatter.ofPattern(pattern).format(value);
+        throw new IllegalFormatConversionException(suffix, arg.getClass());
     }
     private String real(double value, int places) {
         if (value != value) return "NaN";
         boolean negative = Vm.doubleBits(value) < 0;
         if (Double.isInfinite(value)) return sign(negative) + (negative && has('(') ? "Infinity)" : "Infinity");
         Decimal d = new Decimal(Math.abs(value), false, true);
+        boolean isGeneral = Character.toLowerCase(conversion) == 'g';
+        if (isGeneral) places = Math.max(1, places) - 1;
         d.round((conversion == 'f' ? d.point : 1) + places);
+        boolean isPlain = conversion == 'f' || isGeneral && d.point > -4 && d.point <= places + 1;
+        if (isGeneral && isPlain) places -= d.point - 1;
         String dot = places > 0 ? "." : "";
-        if (conversion == 'f') return signed(negative, d.whole(), dot + d.range(d.point, d.point + places));
+        if (isPlain) return signed(negative, d.whole(), dot + d.range(d.point, d.point + places));
         int power = Math.abs(d.point - 1);
         String exponent = (d.point > 0 ? "e+" : "e-") + (power < 10 ? "0" : "") + power;
         return signed(negative, d.range(0, 1), dot + d.range(1, 1 + places) + exponent);

@@ -4,7 +4,8 @@ package java.time.temporal;
 import java.time.*;
 
 public interface TemporalAmount {}
-public interface Temporal { long until(Temporal end, TemporalUnit unit); }
+public interface TemporalAccessor {}
+public interface Temporal extends TemporalAccessor {}
 public interface TemporalUnit { Duration getDuration(); long between(Temporal from, Temporal to); }
 
 public enum ChronoUnit implements TemporalUnit {
@@ -15,6 +16,8 @@ public enum ChronoUnit implements TemporalUnit {
 
     ChronoUnit(long nanos) { this.nanos = nanos; }
     public Duration getDuration() { return Duration.ofNanos(nanos); }
-    public long between(Temporal from, Temporal to) { return from.until(to, this); }
+    public long between(Temporal from, Temporal to) {
+        return from instanceof Instant instant ? instant.until(to, this) : ((Moment<?>) from).countUntil(to, this);
+    }
     public String toString() { return name().charAt(0) + name().toLowerCase().substring(1).replace("_d", "D"); }
 }

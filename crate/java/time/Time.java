@@ -1,9 +1,9 @@
-// Duration and Instant. They are the only TemporalAmount and the only Temporal.
+// Duration, which is the only TemporalAmount, and Instant.
 package java.time;
 
 import java.io.Serializable;
 import java.time.temporal.*;
-import steplog.Vm;
+import steplog.*;
 
 public final class Duration implements TemporalAmount, Comparable<Duration>, Serializable {
     private static final long BILLION = 1_000_000_000;
@@ -23,7 +23,8 @@ public final class Duration implements TemporalAmount, Comparable<Duration>, Ser
     public static Duration ofDays(long days) { return ofSeconds(Math.multiplyExact(days, 86400L)); }
     public static Duration of(long amount, TemporalUnit unit) { return unit.getDuration().multipliedBy(amount); }
     public static Duration between(Temporal from, Temporal to) {
-        return ((Instant) to).sinceEpoch.minus(((Instant) from).sinceEpoch);
+        if (from instanceof LocalDate) Vm.unsupported("a Duration between dates");
+        return Moment.position(to, from).sinceEpoch.minus(Moment.position(from, from).sinceEpoch);
     }
     public Duration plus(Duration d) { return ofSeconds(Math.addExact(seconds, d.seconds), nanos + d.nanos); }
     public Duration minus(Duration d) { return ofSeconds(Math.subtractExact(seconds, d.seconds), nanos - d.nanos); }
@@ -103,28 +104,10 @@ public final class Instant implements Temporal, Comparable<Instant>, Serializabl
     public static Instant ofEpochSecond(long seconds, long nanos) {
         return new Instant(Duration.ofSeconds(seconds, nanos));
     }
-    public static Instant parse(CharSequence input) {
-        String text = input.toString();
-        boolean valid = text.matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d{1,9})?Z");
-        if (valid) {
-            String[] parts = text.split("\\D");
-            int[] n = new int[7];
-            for (int i = 0; i < 6; i++) n[i] = Integer.parseInt(parts[i]);
-            if (parts.length > 6) n[6] = Integer.parseInt((parts[6] + "00000000").substring(0, 9));
-            long day = firstDay(n[0] * 12 + n[1] - 1) + n[2] - 1;
-            Instant instant = ofEpochSecond(((day * 24 + n[3]) * 60 + n[4]) * 60 + n[5], n[6]);
-            if (instant.toString().startsWith(text.substring(0, 19))) return instant;
-        }
-        Vm.unsupported("Instant.parse of " + text);
-        return null;
+    public static Instant parse(CharSequence text) {
+        return DateFields.parseIso(text, "T\\d\\d:\\d\\d:\\d\\d(\\.\\d{1,9})?Z");
     }
-    /** The epoch day on which a month starts; month 0 is January of the year 0. */
-    private static long firstDay(long month) {
-        // A year that starts in March ends with its leap day.
-        long year = Math.floorDiv(month - 2, 12L), inYear = month - 2 - year * 12;
-        long leapDays = Math.floorDiv(year, 4L) - Math.floorDiv(year, 100L) + Math.floorDiv(year, 400L);
-        return year * 365 + leapDays + (inYear * 153 + 2) / 5 - 719468;
-    }
+    public ZonedDateTime atZone(ZoneId zone) { return new ZonedDateTime(Moment.localAt(this, zone), zone); }
     public long getEpochSecond() { return sinceEpoch.getSeconds(); }
     public int getNano() { return sinceEpoch.getNano(); }
     public long toEpochMilli() { return sinceEpoch.minusNanos(getNano() % 1_000_000).toMillis(); }
@@ -143,7 +126,8 @@ public final class Instant implements Temporal, Comparable<Instant>, Serializabl
         return minusNanos(ofDay % unit.getDuration().toNanos());
     }
     public long until(Temporal end, TemporalUnit unit) {
-        if (unit == ChronoUnit.MILLIS) return Math.subtractExact(((Instant) end).toEpochMilli(), toEpochMilli());
+        Instant last = Moment.position(end, this);
+        if (unit == ChronoUnit.MILLIS) return Math.subtractExact(last.toEpochMilli(), toEpochMilli());
         Duration span = Duration.between(this, end), step = unit.getDuration();
         return step.getSeconds() == 0 ? span.toNanos() / step.getNano() : span.count(1) / step.getSeconds();
     }
@@ -153,12 +137,7 @@ public final class Instant implements Temporal, Comparable<Instant>, Serializabl
     public boolean equals(Object other) { return other instanceof Instant instant && compareTo(instant) == 0; }
     public int hashCode() { return sinceEpoch.hashCode(); }
     public String toString() {
-        long day = Math.floorDiv(getEpochSecond(), 86400L), second = getEpochSecond() - day * 86400;
-        long month = (day + 719528) * 4800 / 146097 + 2;
-        while (firstDay(month) > day) month--;
-        long year = Math.floorDiv(month, 12L);
-        return String.format((year < 0 || year > 9999 ? "%+05d" : "%04d") + "-%02d-%02dT%02d:%02d:%02d.%09d", year,
-            month - year * 12 + 1, day - firstDay(month) + 1, second / 3600, second / 60 % 60, second % 60, getNano())
-            .replaceFirst("\\.?(000)+$", "") + "Z";
+        DateFields fields = new DateFields(this, null);
+        return fields.isoDate() + "T" + fields.isoTime(true) + "Z";
     }
 }
