@@ -85,10 +85,10 @@ public class Executors {
     }
 }
 
-/** CompletableFuture's threads. Java's common pool has a thread for each core but one; this is that of eight cores. */
+/** CompletableFuture's threads. Java's common pool has a thread for each processor but one. */
 final class SharedPools {
     static final Executor COMMON =
-        Executors.newFixedThreadPool(7, Executors.factory("ForkJoinPool.commonPool-worker-", true));
+        Executors.newFixedThreadPool(3, Executors.factory("ForkJoinPool.commonPool-worker-", true));
     static final ScheduledExecutorService TIMER =
         Executors.newScheduledThreadPool(1, Executors.factory("CompletableFutureDelayScheduler", true));
 }

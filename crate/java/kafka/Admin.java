@@ -62,13 +62,13 @@ public class KafkaAdminClient extends AdminClient {
     KafkaAdminClient(Map<String, Object> configs) {
         if (configs.get("bootstrap.controllers") != null) Vm.unsupported("bootstrap.controllers");
         if (configs.get("bootstrap.servers") == null) {
-            throw new KafkaException("Failed to create new KafkaAdminClient",
+            throw ClientConfig.constructionFailed("admin",
                 new ConfigException("You must set either bootstrap.servers or bootstrap.controllers"));
         }
         ClientConfig config = new ClientConfig("admin", configs);
         String id = config.get("client.id");
         if (id == null || id.isEmpty()) config.setClientId("adminclient-" + ++created);
-        channel = config.open();
+        channel = config.open(AdminClientConfig.class);
         thread = new CallbackThread("kafka-admin-client-thread | " + config.get("client.id"), channel);
     }
 

@@ -82,8 +82,7 @@ public class TopicDescription extends Described {
     private final TopicListing topic;
     private final List<TopicPartitionInfo> partitions;
 
-    TopicDescription(TopicListing topic, List<TopicPartitionInfo> partitions) { this.topic = topic; this.partitions =
-        partitions; }
+    TopicDescription(TopicListing topic, List<TopicPartitionInfo> all) { this.topic = topic; partitions = all; }
     public String name() { return topic.name(); }
     public Uuid topicId() { return topic.topicId(); }
     public boolean isInternal() { return topic.isInternal(); }
@@ -146,6 +145,7 @@ public class ConfigEntry extends Described {
     private ConfigSource source = ConfigSource.UNKNOWN;
     private ConfigType type = ConfigType.UNKNOWN;
     private boolean isSensitive, isReadOnly;
+    private String documentation;
 
     public ConfigEntry(String name, String value) {
         this.name = Objects.requireNonNull(name, "name should not be null");
@@ -154,9 +154,7 @@ public class ConfigEntry extends Described {
     public ConfigEntry(String name, String value, ConfigSource source, boolean isSensitive, boolean isReadOnly,
         List<?> synonyms, ConfigType type, String documentation) {
         this(name, value);
-        if (!synonyms.isEmpty() || documentation != null) {
-            Vm.unsupported("a ConfigEntry with synonyms or documentation");
-        }
+        this.documentation = documentation;
         this.source = source; this.isSensitive = isSensitive; this.isReadOnly = isReadOnly; this.type = type;
     }
     ConfigEntry(Object[] it) {
@@ -174,12 +172,12 @@ public class ConfigEntry extends Described {
     public String toString() {
         return "ConfigEntry(name=" + name + ", value=" + (isSensitive ? "Redacted" : value) + ", source=" + source
             + ", isSensitive=" + isSensitive + ", isReadOnly=" + isReadOnly + ", synonyms=[], type=" + type
-            + ", documentation=null)";
+            + ", documentation=" + documentation + ")";
     }
 }
 
 public class AlterConfigOp extends Described {
-    public enum OpType { SET, DELETE, APPEND, SUBTRACT }
+    public enum OpType { SET, DELETE }
 
     private final ConfigEntry entry;
     private final OpType type;
@@ -190,7 +188,7 @@ public class AlterConfigOp extends Described {
     public String toString() { return "AlterConfigOp{opType=" + type + ", configEntry=" + entry + "}"; }
     Object fields() {
         if (type == OpType.DELETE) return Wire.list(entry.name(), null);
-        if (type != OpType.SET || entry.value() == null) Vm.unsupported(toString());
+        if (entry.value() == null) Vm.unsupported(toString());
         return Wire.list(entry.name(), entry.value());
     }
 }

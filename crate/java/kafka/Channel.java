@@ -112,7 +112,7 @@ public final class CallbackThread implements Runnable {
     public void run() {
         while (!stopping || !tasks.isEmpty()) {
             channel.awaitUninterruptibly(() -> !tasks.isEmpty());
-            try { tasks.poll().run(); } catch (Exception onlyLoggedByKafka) {}
+            tasks.poll().run();
         }
     }
 }
@@ -187,10 +187,12 @@ public final class Wire {
             partitions.addAll(read(at(topic, 3), it -> new PartitionInfo((String) at(topic, 0), (Integer) it[0],
                 brokers.get(it[1]), nodes(it[2], brokers), nodes(it[3], brokers), nodes(it[4], brokers))));
         }
-        if (at(metadata, 0) == null) return new Cluster(brokers, partitions, brokers.get(at(metadata, 2)));
-        // Kafka's cache is a HashMap, and its order shows in partitionsFor() and in RoundRobinPartitioner.
-        Map<TopicPartition, PartitionInfo> cache = new HashMap<>(partitions.size());
-        for (PartitionInfo info : partitions) cache.put(new TopicPartition(info.topic(), info.partition()), info);
-        return new Cluster(brokers, cache.values(), brokers.get(at(metadata, 2)));
+        if (at(metadata, 0) != null) {
+            // Kafka's cache is a HashMap, and its order shows in partitionsFor() and in RoundRobinPartitioner.
+            Map<TopicPartition, PartitionInfo> cache = new HashMap<>(partitions.size());
+            for (PartitionInfo info : partitions) cache.put(new TopicPartition(info.topic(), info.partition()), info);
+            partitions = cache.values();
+        }
+        return new Cluster((String) at(metadata, 1), brokers, partitions, brokers.get(at(metadata, 2)));
     }
 }

@@ -1,23 +1,29 @@
 // A client's configuration: the types of its values, and its plugins. The Rust clients validate the rest.
 package steplog;
 
+import java.lang.reflect.InvocationTargetException;
 import java.util.*;
 import org.apache.kafka.clients.consumer.*;
+import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InterruptException;
+import org.slf4j.LoggerFactory;
 
 public final class ClientConfig {
     private final String kind;
     private final Map<String, Object> originals, parsed = new HashMap<>();
     private final Map<String, String> forwarded = new LinkedHashMap<>();
+    private final Set<String> unknown;
 
     /** `pluginKeys` are not forwarded to the Rust client. */
     ClientConfig(String kind, Map<String, Object> originals, String... pluginKeys) {
         this.kind = kind;
         this.originals = originals;
+        unknown = new TreeSet<>(originals.keySet());
         for (Object key : Channel.knownKeys(kind)) {
             String name = (String) Wire.at(key, 0);
+            unknown.remove(name);
             if (originals.get(name) == null) {
                 boolean isOptional = Wire.at(key, 2) == null && !name.equals("bootstrap.servers");
                 if (originals.containsKey(name) && !isOptional) Vm.unsupported("null as the value of " + name);
@@ -27,13 +33,47 @@ public final class ClientConfig {
             if (Arrays.asList(pluginKeys).contains(name)) parsed.put(name, value);
             else forwarded.put(name, text(value));
         }
+        checkClasses("metric.reporters", "common.metrics.JmxReporter", "Class %s cannot be found");
+        checkClasses("partition.assignment.strategy",
+            "clients.consumer.(Range|RoundRobin|(Cooperative)?Sticky)Assignor",
+            "%s ClassNotFoundException exception occurred");
         Object[] error = Channel.validate(kind, Wire.ofStrings(forwarded));
-        if (error != null) throw KafkaErrors.of(error);
+        if (error == null) return;
+        RuntimeException failure = KafkaErrors.of(error);
+        throw failure.getCause() == null ? failure : constructionFailed(kind, failure.getCause());
+    }
+    /** The library lacks the interfaces of these plugins, so only Kafka's own can exist. */
+    private void checkClasses(String key, String kafkas, String ifMissing) {
+        for (String name : split(forwarded.getOrDefault(key, ""))) {
+            if (name.matches("org.apache.kafka." + kafkas)) continue;
+            if (Vm.findPlugin(name) >= 0) Vm.unsupported(name + " in " + key);
+            Throwable cause = new ClassNotFoundException(name);
+            throw constructionFailed(kind, new KafkaException(ifMissing.formatted(name), cause));
+        }
+    }
+    static KafkaException constructionFailed(String kind, Throwable cause) {
+        String client = kind.equals("share-consumer") ? "Kafka share consumer" : "kafka " + kind;
+        return new KafkaException(
+            kind.equals("admin") ? "Failed to create new KafkaAdminClient" : "Failed to construct " + client, cause);
     }
     String get(String key) { return forwarded.get(key); }
     /** Plugins see it too. */
     void setClientId(String id) { forwarded.put("client.id", id); }
-    Channel open() { return new Channel(kind, Wire.ofStrings(forwarded)); }
+    /** Unlike Kafka, it accepts the keys of other clients silently, because listings share one Properties. */
+    Channel open(Class<?> keys) {
+        for (String other : List.of("producer", "consumer", "admin")) {
+            if (!unknown.isEmpty()) for (Object key : Channel.knownKeys(other)) unknown.remove(Wire.at(key, 0));
+        }
+        String unused = "These configurations '{}' were supplied but are not used yet.";
+        if (!unknown.isEmpty()) LoggerFactory.getLogger(keys).info(unused, unknown);
+        return new Channel(kind, Wire.ofStrings(forwarded));
+    }
+    /** Kafka only logs what an interceptor, or a callback on its own thread, throws. */
+    static void warn(Object source, Exception thrown) {
+        String what = source instanceof ProducerInterceptor || source instanceof ConsumerInterceptor ? "interceptor"
+            : "user-provided";
+        LoggerFactory.getLogger("org.apache.kafka.clients").warn("Error executing {} callback", what, thrown);
+    }
 
     static Map<String, Object> toMap(Properties properties) {
         for (Object key : properties.keySet()) {
@@ -97,7 +137,9 @@ public final class ClientConfig {
     }
 
     Map<String, Object> forPlugin() {
-        Map<String, Object> config = new HashMap<>(originals);
+        Map<String, Object> config = new HashMap<>(originals) {
+            public Object get(Object key) { if (key instanceof String) unknown.remove(key); return super.get(key); }
+        };
         config.put("client.id", get("client.id"));
         return config;
     }
@@ -121,11 +163,13 @@ public final class ClientConfig {
         Object plugin;
         try {
             plugin = Vm.instantiate(id);
-        } catch (ReflectiveOperationException | RuntimeException e) {
-            throw new KafkaException("Could not instantiate class " + type.getName(), e);
+        } catch (Exception e) {
+            Exception cause = e instanceof IllegalAccessException ? e : new InvocationTargetException(e);
+            throw new KafkaException("Could not instantiate class " + type.getName(), cause);
         }
         if (plugin == null) {
-            throw new KafkaException("Could not find a public no-argument constructor for " + type.getName());
+            throw new KafkaException("Could not find a public no-argument constructor for " + type.getName(),
+                new NoSuchMethodException(type.getName() + ".<init>()"));
         }
         if (!base.isInstance(plugin)) throw new KafkaException(named + " is not an instance of " + base.getName());
         if (plugin instanceof Configurable configurable) configurable.configure(forPlugin());

@@ -15,7 +15,8 @@ public class KafkaException extends RuntimeException {
     public KafkaException(Throwable cause) { super(cause); }
 }
 public class InvalidRecordException extends InvalidConfigurationException {
-    InvalidRecordException(String message) { super(message); }
+    public InvalidRecordException(String message) { super(message); }
+    public InvalidRecordException(String message, Throwable cause) { super(message); initCause(cause); }
 }
 
 public final class TopicPartition implements Serializable {
@@ -131,13 +132,14 @@ public class PartitionInfo {
 }
 
 public final class Cluster {
+    private final String id;
     private final Map<Integer, Node> nodes;
     private final Node controller;
     private final Map<String, List<PartitionInfo>> topics = new HashMap<>();
     private final Collection<PartitionInfo> partitions;
 
-    Cluster(Map<Integer, Node> nodes, Collection<PartitionInfo> partitions, Node controller) {
-        this.nodes = nodes; this.partitions = partitions; this.controller = controller;
+    Cluster(String id, Map<Integer, Node> nodes, Collection<PartitionInfo> partitions, Node controller) {
+        this.id = id; this.nodes = nodes; this.partitions = partitions; this.controller = controller;
         for (PartitionInfo info : partitions) {
             topics.computeIfAbsent(info.topic(), topic -> new ArrayList<>()).add(info);
         }
@@ -169,7 +171,10 @@ public final class Cluster {
     public Node leaderFor(TopicPartition wanted) {
         return partition(wanted) == null ? null : partition(wanted).leader();
     }
-    public String toString() { steplog.Vm.unsupported("Cluster.toString"); return null; }
+    public String toString() {
+        return "Cluster(id = " + id + ", nodes = " + nodes() + ", partitions = " + partitions + ", controller = "
+            + controller + ")";
+    }
 }
 
 public enum IsolationLevel {

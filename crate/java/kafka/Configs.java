@@ -1,4 +1,4 @@
-// Config resources, definitions and the keys of topics.
+// Config resources, definitions and the keys of topics and of security.
 package org.apache.kafka.common.config;
 
 import java.util.*;
@@ -62,4 +62,25 @@ public class TopicConfig {
         RETENTION_MS_CONFIG = "retention.ms", SEGMENT_BYTES_CONFIG = "segment.bytes",
         SEGMENT_INDEX_BYTES_CONFIG = "segment.index.bytes", SEGMENT_JITTER_MS_CONFIG = "segment.jitter.ms",
         SEGMENT_MS_CONFIG = "segment.ms", UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG = "unclean.leader.election.enable";
+}
+
+public class SaslConfigs {
+    public static final String SASL_MECHANISM = "sasl.mechanism", SASL_JAAS_CONFIG = "sasl.jaas.config",
+        SASL_CLIENT_CALLBACK_HANDLER_CLASS = "sasl.client.callback.handler.class",
+        SASL_KERBEROS_SERVICE_NAME = "sasl.kerberos.service.name",
+        SASL_LOGIN_CALLBACK_HANDLER_CLASS = "sasl.login.callback.handler.class",
+        SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL = "sasl.oauthbearer.token.endpoint.url";
+}
+
+public class SslConfigs {
+    public static final String SSL_CIPHER_SUITES_CONFIG = "ssl.cipher.suites",
+        SSL_ENABLED_PROTOCOLS_CONFIG = "ssl.enabled.protocols",
+        SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG = "ssl.endpoint.identification.algorithm",
+        SSL_KEY_PASSWORD_CONFIG = "ssl.key.password",
+        SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG = "ssl.keystore.certificate.chain",
+        SSL_KEYSTORE_KEY_CONFIG = "ssl.keystore.key", SSL_KEYSTORE_LOCATION_CONFIG = "ssl.keystore.location",
+        SSL_KEYSTORE_PASSWORD_CONFIG = "ssl.keystore.password", SSL_KEYSTORE_TYPE_CONFIG = "ssl.keystore.type",
+        SSL_PROTOCOL_CONFIG = "ssl.protocol", SSL_TRUSTSTORE_CERTIFICATES_CONFIG = "ssl.truststore.certificates",
+        SSL_TRUSTSTORE_LOCATION_CONFIG = "ssl.truststore.location",
+        SSL_TRUSTSTORE_PASSWORD_CONFIG = "ssl.truststore.password", SSL_TRUSTSTORE_TYPE_CONFIG = "ssl.truststore.type";
 }

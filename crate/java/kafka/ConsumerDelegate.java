@@ -41,7 +41,7 @@ final class ConsumerDelegate<K, V> {
     void open(Deserializer<K> forKey, Deserializer<V> forValue) {
         keyDeserializer = forKey != null ? forKey : (Deserializer<K>) deserializer("key.deserializer", true);
         valueDeserializer = forValue != null ? forValue : (Deserializer<V>) deserializer("value.deserializer", false);
-        channel = config.open();
+        channel = config.open(ConsumerConfig.class);
     }
     private Deserializer<?> deserializer(String key, boolean isKey) {
         Deserializer<?> deserializer = config.plugin(key, Deserializer.class);

@@ -27,7 +27,7 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
             interceptors = config.plugins("interceptor.classes", ConsumerInterceptor.class);
             delegate.open(forKey, forValue);
         } catch (Throwable e) {
-            throw new KafkaException("Failed to construct kafka consumer", e);
+            throw ClientConfig.constructionFailed("consumer", e);
         }
         if (interceptors.isEmpty() || config.get("group.id") == null) return;
         Call watch = delegate.channel.start(null, "watchCommits");
@@ -35,7 +35,7 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
         watch.onResult = () -> {
             Map<TopicPartition, OffsetAndMetadata> offsets = Wire.offsets(watch.value);
             for (ConsumerInterceptor<K, V> interceptor : interceptors) delegate.callbacks.add(() -> {
-                try { interceptor.onCommit(offsets); } catch (Exception onlyLoggedByKafka) {}
+                try { interceptor.onCommit(offsets); } catch (Exception e) { ClientConfig.warn(interceptor, e); }
             });
         };
     }
@@ -109,7 +109,7 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
         next.keySet().retainAll(records.keySet());
         ConsumerRecords<K, V> result = new ConsumerRecords<K, V>(Collections.unmodifiableMap(records), next);
         for (ConsumerInterceptor<K, V> interceptor : interceptors) {
-            try { result = interceptor.onConsume(result); } catch (Exception onlyLoggedByKafka) {}
+            try { result = interceptor.onConsume(result); } catch (Exception e) { ClientConfig.warn(interceptor, e); }
         }
         return result;
     }

@@ -30,6 +30,8 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
     /** In Kafka, the callbacks of a whole batch run before any of its futures completes. */
     private final ArrayDeque<Runnable> completions = new ArrayDeque<>();
     private Call closing;
+    /** Transactional calls whose wait was interrupted, by command. The same call resumes that wait. */
+    private final Map<String, Call> interrupted = new HashMap<>();
 
     public KafkaProducer(Map<String, Object> configs) { this(configs, null, null); }
     public KafkaProducer(Properties properties) { this(properties, null, null); }
@@ -48,9 +50,9 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
             interceptors = config.plugins("interceptor.classes", ProducerInterceptor.class);
         } catch (Throwable e) {
             closePlugins(null);
-            throw new KafkaException("Failed to construct kafka producer", e);
+            throw ClientConfig.constructionFailed("producer", e);
         }
-        channel = config.open();
+        channel = config.open(ProducerConfig.class);
         sender = new CallbackThread(NETWORK_THREAD_PREFIX + " | " + config.get("client.id"), channel);
     }
     private Serializer<?> serializer(String key, boolean isKey) {
@@ -62,14 +64,15 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
     public Future<RecordMetadata> send(ProducerRecord<K, V> record) { return send(record, null); }
     public Future<RecordMetadata> send(ProducerRecord<K, V> record, Callback callback) {
         for (ProducerInterceptor<K, V> interceptor : interceptors) {
-            try { record = interceptor.onSend(record); } catch (Exception onlyLoggedByKafka) {}
+            try { record = interceptor.onSend(record); } catch (Exception e) { ClientConfig.warn(interceptor, e); }
         }
         FutureRecordMetadata future = new FutureRecordMetadata();
         try {
             append(record, callback, future);
         } catch (RuntimeException e) {
             if (record == null) throw e;
-            RecordMetadata metadata = failed(record.topic(), record.partition() == null ? -1 : record.partition());
+            int partition = record.partition() == null ? future.partition : record.partition();
+            RecordMetadata metadata = failed(record.topic(), partition);
             if (e instanceof ApiException && callback != null) callback.onCompletion(metadata, e);
             RecordHeaders headers = new RecordHeaders(record.headers());
             headers.setReadOnly();
@@ -110,6 +113,8 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
                 try {
                     acknowledge(metadata, failure, headers);
                     if (callback != null) callback.onCompletion(metadata, failure);
+                } catch (Exception e) {
+                    ClientConfig.warn(callback, e);
                 } finally {
                     completions.add(() -> future.complete(metadata, failure));
                     while (call.isLastInBatch && !completions.isEmpty()) completions.poll().run();
@@ -117,7 +122,10 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
             });
         };
         channel.awaitUninterruptibly(() -> call.returned);
-        if (call.threw || isRejected[0]) throw call.failure();
+        if (!call.threw && !isRejected[0]) return;
+        RuntimeException failure = call.failure();
+        if (failure instanceof BufferExhaustedException && partition != null) future.partition = partition;
+        throw failure;
     }
     /** Only a partitioner needs the current metadata for every record. */
     private void awaitMetadata(String topic, Integer partition) {
@@ -143,7 +151,8 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
     }
     private void acknowledge(RecordMetadata metadata, Exception failure, Headers headers) {
         for (ProducerInterceptor<K, V> interceptor : interceptors) {
-            try { interceptor.onAcknowledgement(metadata, failure, headers); } catch (Exception onlyLoggedByKafka) {}
+            try { interceptor.onAcknowledgement(metadata, failure, headers); }
+            catch (Exception e) { ClientConfig.warn(interceptor, e); }
         }
     }
 
@@ -161,13 +170,20 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
         }
         call.result();
     }
-    private void transactional(String command, Object... arguments) {
-        awaitWithCallbacks(channel.start(null, command, arguments), "Received interrupt while awaiting " + command);
+    private void transactional(String request, String command, Object... arguments) {
+        Call call = interrupted.remove(command);
+        if (call == null) call = channel.start(null, command, arguments);
+        try {
+            awaitWithCallbacks(call, "Received interrupt while awaiting " + request);
+        } catch (InterruptException e) {
+            interrupted.put(command, call);
+            throw e;
+        }
     }
-    public void initTransactions() { transactional("initTransactions"); }
+    public void initTransactions() { transactional("InitProducerId", "initTransactions"); }
     public void beginTransaction() throws ProducerFencedException { channel.call("beginTransaction"); }
-    public void commitTransaction() throws ProducerFencedException { transactional("commitTransaction"); }
-    public void abortTransaction() throws ProducerFencedException { transactional("abortTransaction"); }
+    public void commitTransaction() { transactional("EndTxn(true)", "commitTransaction"); }
+    public void abortTransaction() { transactional("EndTxn(false)", "abortTransaction"); }
     public void sendOffsetsToTransaction(Map<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group)
         throws ProducerFencedException {
         if (group == null) throw new IllegalArgumentException("Consumer group metadata could not be null");
@@ -175,7 +191,7 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
             throw new IllegalArgumentException(
                 "Passed in group metadata " + group + " has generationId > 0 but the member.id is unknown");
         }
-        transactional("sendOffsets", Wire.ofOffsets(offsets),
+        transactional("TxnOffsetCommitHandler", "sendOffsets", Wire.ofOffsets(offsets),
             Wire.list(group.groupId(), group.generationId(), group.memberId(), group.groupInstanceId().orElse(null)));
     }
     public void flush() {
@@ -219,6 +235,8 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
 final class FutureRecordMetadata implements Future<RecordMetadata> {
     private RecordMetadata metadata;
     private Exception failure;
+    /** That of a record which has waited for buffer memory in vain, if a partitioner chose it. */
+    int partition = -1;
 
     void complete(RecordMetadata metadata, Exception failure) {
         this.metadata = metadata; this.failure = failure;

@@ -55,7 +55,7 @@ public class KafkaShareConsumer<K, V> implements ShareConsumer<K, V> {
         try {
             delegate.open(forKey, forValue);
         } catch (Throwable e) {
-            throw new KafkaException("Failed to construct Kafka share consumer", e);
+            throw ClientConfig.constructionFailed("share-consumer", e);
         }
         Call watch = delegate.channel.start(null, "watchCommits");
         watch.isWatch = true;
@@ -73,7 +73,7 @@ public class KafkaShareConsumer<K, V> implements ShareConsumer<K, V> {
         if (current != null) delegate.callbacks.add(() -> {
             try {
                 current.onComplete(Map.of(partition, Collections.unmodifiableSet(offsets)), failure);
-            } catch (Exception onlyLoggedByKafka) {}
+            } catch (Exception e) { ClientConfig.warn(current, e); }
         });
     }
 

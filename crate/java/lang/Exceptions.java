@@ -60,6 +60,8 @@ public class ReflectiveOperationException extends Exception {
 public class ClassNotFoundException extends ReflectiveOperationException {
     ClassNotFoundException(String message) { super(message); }
 }
+class IllegalAccessException extends ReflectiveOperationException { IllegalAccessException(String m) { super(m); } }
+class NoSuchMethodException extends ReflectiveOperationException { NoSuchMethodException(String m) { super(m); } }
 public class NullPointerException extends RuntimeException {
     public NullPointerException() {}
     public NullPointerException(String message) { super(message); }

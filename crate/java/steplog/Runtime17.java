@@ -28,7 +28,7 @@ public final class Runtime17 {
     public static void arrayStore(int type) { throw new ArrayStoreException(Vm.className(type)); }
     public static void stackOverflow() { throw new StackOverflowError(); }
     public static Object notInstantiable() throws ReflectiveOperationException {
-        throw new ReflectiveOperationException("the class and its constructor must be public, and the class not abstract");
+        throw new IllegalAccessException("the class and its constructor must be public, and the class not abstract");
     }
     public static Throwable initializerFailed(Throwable thrown) {
         return thrown instanceof Error ? thrown : new ExceptionInInitializerError(thrown);

@@ -24,7 +24,7 @@ public final class Vm {
     /** False if the types or the ranges do not fit. */
     public static native boolean arraycopy(Object from, int fromIndex, Object to, int toIndex, int length);
 
-    // A string's characters are in the interpreter, so String has no fields. `new String(…)` calls a static String.create(…).
+    // A string's characters are in the interpreter, so String has no fields. `new String(…)` calls String.create(…).
     public static native int length(String text);
     /** The caller checks the indexes of these four. */
     public static native char charAt(String text, int index);
@@ -44,8 +44,8 @@ public final class Vm {
     public static native String decodeUtf8(byte[] bytes, int offset, int length);
     public static native byte[] encodeUtf8(String text);
     /**
-     * The start and end of each group of the first match at or after `from`, with -1 for a group without a match. The syntax is
-     * that of the Rust crate regex-lite. Empty if nothing matches, and null if the pattern is invalid there.
+     * The start and end of each group of the first match at or after `from`, with -1 for a group without a match.
+     * The syntax is that of the Rust crate regex-lite. Empty if nothing matches, and null for an invalid pattern.
      */
     public static native int[] find(String pattern, String text, int from);
 
@@ -72,7 +72,7 @@ public final class Vm {
     /** Null until setCurrentThread, in the first thread and in that of a signal. */
     public static native Thread currentThread();
     public static native void setCurrentThread(Thread thread);
-    /** As LockSupport: it may return early, and an earlier unpark ends it at once. Negative for no timeout; 0 yields. */
+    /** As LockSupport: it may return early, and an earlier unpark ends it. Negative for no timeout; 0 yields. */
     public static native void park(long nanos);
     public static native void unpark(int thread);
     /** Ends every thread. */
