@@ -56,6 +56,7 @@ public class Signatures {
             if (isPublic(ancestor) && !load(ancestor).isAssignableFrom(real)) findings.add("is no " + ancestor.name);
             for (Api api : members(ancestor, type)) ours.putIfAbsent(api.key, api);
         }
+        for (Declared ancestor : ancestors(type)) compareConstants(ancestor, real, findings);
         Map<Api, Boolean> theirs = realMembers(real);
         for (Api api : ours.values()) {
             List<Api> same = theirs.keySet().stream().filter(other -> other.key.equals(api.key)).toList();
@@ -75,6 +76,18 @@ public class Signatures {
             findings.add("lacks the overload " + api.key);
         });
         return findings;
+    }
+
+    /** Those that are string literals, such as config keys. */
+    static void compareConstants(Declared type, Class<?> real, Set<String> findings) {
+        for (Tree member : type.tree.getMembers()) {
+            if (!(member instanceof VariableTree field && isVisible(field.getModifiers(), type))) continue;
+            if (!(field.getInitializer() instanceof LiteralTree ours && ours.getValue() instanceof String)) continue;
+            try {
+                Object theirs = real.getField(field.getName().toString()).get(null);
+                if (!theirs.equals(ours.getValue())) findings.add(field.getName() + " is " + theirs);
+            } catch (ReflectiveOperationException reportedAsMissing) {}
+        }
     }
 
     /** The type, its superclasses, then its interfaces, so that a member comes before those that it overrides. */

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { test } from "node:test";
 
 import { root } from "../../www/scripts/root.mjs";
@@ -38,9 +38,16 @@ test("each kind of difference is reported", () => {
         public void update(java.nio.ByteBuffer b) {}
     }`,
   );
+  const constants = join(dirname(file), "Constants.java");
+  writeFileSync(
+    constants,
+    `package java.util.jar;
+    public class JarFile { public static final String MANIFEST_NAME = "MANIFEST"; private JarFile() {} }`,
+  );
   assert.deepEqual(
-    differences([...sources, file]).filter((line) => line.startsWith("java.util.zip.")),
+    differences([...sources, file, constants]).filter((line) => /^java\.util\.(jar|zip)\./.test(line)),
     [
+      "java.util.jar.JarFile MANIFEST_NAME is META-INF/MANIFEST.MF",
       "java.util.zip.Adler32 getValue() returns long",
       "java.util.zip.Adler32 has no run()",
       "java.util.zip.Adler32 is no java.lang.Runnable",
