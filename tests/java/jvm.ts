@@ -28,7 +28,9 @@ export const outputFile = (name: string): string => join(sources, `${name}.out`)
 
 export function compileEach(names: string[]): void {
   const pairs = names.flatMap((name) => [join(sources, `${name}.java`), join(classes, name)]);
-  const args = [...QUICK_JVM, join(root, "tests/java/CompileEach.java"), libraries, ...pairs];
+  // javac finds Checks.java on the class path.
+  const classPath = `${libraries}:${join(root, "tests/java")}`;
+  const args = [...QUICK_JVM, join(root, "tests/java/CompileEach.java"), classPath, ...pairs];
   execFileSync("java", args, { stdio: "inherit" });
 }
 

@@ -65,7 +65,7 @@ fn every_test_program_prints_what_it_prints_on_the_jvm() {
     assert!(!programs.is_empty());
     let difference = |program: &PathBuf| {
         let recorded = std::fs::read_to_string(program.with_extension("out")).expect("a recorded output");
-        let (_, stdout, stderr) = run(&[program.to_str().unwrap()]);
+        let (_, stdout, stderr) = run(&[program.to_str().unwrap(), "tests/java/Checks.java"]);
         let line = recorded.lines().zip(stdout.lines()).take_while(|(jvm, ours)| jvm == ours).count();
         let (jvm, ours) = (recorded.lines().nth(line), stdout.lines().nth(line));
         let place = format!("{}:{}", program.with_extension("out").display(), line + 1);

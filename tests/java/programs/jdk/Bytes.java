@@ -3,7 +3,7 @@ import java.nio.*;
 import java.util.*;
 import java.util.concurrent.ThreadLocalRandom;
 
-public class Bytes {
+public class Bytes extends Checks {
     public static void main(String[] args) {
         for (ByteOrder order : List.of(ByteOrder.BIG_ENDIAN, ByteOrder.LITTLE_ENDIAN)) {
             ByteBuffer b = ByteBuffer.allocate(32).order(order);
@@ -62,13 +62,4 @@ public class Bytes {
         show(() -> b.slice(3, 2), () -> Base64.getDecoder().decode("AAA=".getBytes(), four),
             () -> Base64.getEncoder().encode(four, four));
     }
-
-    interface Case { Object run() throws Exception; }
-
-    static void show(Case... cases) {
-        for (Case one : cases) {
-            try { System.out.println(one.run()); } catch (Exception e) { System.out.println(e); }
-        }
-    }
-    static void row(Object... values) { System.out.println(Arrays.deepToString(values)); }
 }

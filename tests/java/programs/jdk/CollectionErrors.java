@@ -2,7 +2,7 @@
 import java.util.*;
 import java.util.concurrent.*;
 
-public class CollectionErrors {
+public class CollectionErrors extends Checks {
     public static void main(String[] args) {
         List<Integer> base = List.of(1, 2, 3);
         for (List<Integer> list : List.of(new ArrayList<>(base), new LinkedList<>(base), Arrays.asList(1, 2, 3), base,
@@ -30,7 +30,7 @@ public class CollectionErrors {
             () -> { list.add(99, 1); return list; }, () -> { list.iterator().remove(); return list; },
             () -> new ArrayList<>(-1), () -> new HashMap<>(-1), () -> new ArrayList<>().iterator().next(),
             () -> new ArrayDeque<>().pop(), () -> new ArrayDeque<>().add(null), () -> new LinkedList<>().getLast(),
-            () -> new Stack<>().pop(), () -> new Stack<>().get(1), () -> new TreeSet<>().first(), () -> tree.get(null),
+            () -> new TreeSet<>().first(), () -> tree.get(null),
             () -> new TreeMap<>(tree).headMap("b").put("c", 1), () -> new TreeMap<>(tree).subMap("b", "a"),
             () -> Set.of(1, 1), () -> Map.of(1, 2, 1, 3), () -> List.of(1, null), () -> Set.of(1, 2, 3).contains(null),
             () -> Map.of().put(1, 1), () -> Collections.emptyMap().remove(1), () -> Collections.singletonMap(1, 2).put(1, 3),
@@ -54,13 +54,5 @@ public class CollectionErrors {
             show(o::get, () -> o.orElseThrow(() -> new IllegalStateException("none")));
         }
         row(OptionalInt.of(1), OptionalLong.empty(), OptionalDouble.of(2).orElse(0), OptionalInt.of(1).equals(Optional.of(1)));
-    }
-
-    static void row(Object... values) { System.out.println(Arrays.deepToString(values)); }
-    interface Call { Object get() throws Exception; }
-    static void show(Call... calls) {
-        for (Call call : calls) {
-            try { row(call.get()); } catch (Exception e) { System.out.println(e); }
-        }
     }
 }

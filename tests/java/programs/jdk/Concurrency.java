@@ -7,7 +7,7 @@ import java.util.concurrent.*;
 import java.util.concurrent.atomic.*;
 import java.util.concurrent.locks.*;
 
-public class Concurrency {
+public class Concurrency extends Checks {
     static int guarded;
 
     public static void main(String[] args) throws Exception {
@@ -116,7 +116,7 @@ public class Concurrency {
         LongAdder adder = new LongAdder();
         Semaphore permits = new Semaphore(2);
         ReentrantLock lock = new ReentrantLock();
-        Condition finished = lock.newCondition();
+        CountDownLatch finished = new CountDownLatch(200);
         ExecutorService pool = Executors.newFixedThreadPool(4);
         for (int i = 0; i < 200; i++) {
             int key = i % 3;
@@ -130,24 +130,17 @@ public class Concurrency {
                 inside.decrementAndGet();
                 permits.release();
                 lock.lock();
-                try { guarded = slowly(guarded + 1); finished.signalAll(); } finally { lock.unlock(); }
+                try { guarded = slowly(guarded + 1); } finally { lock.unlock(); }
+                finished.countDown();
                 return null;
             });
         }
+        finished.await();
         lock.lock();
         lock.lock();
-        while (guarded < 200) finished.await();
-        row(counts, locked, atomic, adder, most.get() <= 2, lock.getHoldCount(), finished.await(5, MILLISECONDS));
+        row(counts, locked, atomic, adder, most.get() <= 2, lock.getHoldCount(), guarded);
         row(pool.submit(() -> lock.tryLock(5, MILLISECONDS)).get(), permits.tryAcquire(3, 5, MILLISECONDS), permits.tryAcquire());
         show(pool.submit(lock::unlock)::get);
         pool.shutdown();
-    }
-
-    static void row(Object... values) { System.out.println(Arrays.deepToString(values)); }
-    interface Call { Object get() throws Exception; }
-    static void show(Call... calls) {
-        for (Call call : calls) {
-            try { row(call.get()); } catch (Exception e) { System.out.println(e); }
-        }
     }
 }

@@ -1,7 +1,7 @@
 // String.format and printf.
 import java.util.*;
 
-public class Formats {
+public class Formats extends Checks {
     public static void main(String[] args) {
         for (Object n : new Object[] {0, -5, 1234567, Long.MIN_VALUE, (short) -2, (byte) -3, null}) {
             System.out.printf("%d|%<8d|%<-8d|%<08d|%<+d|%< d|%<,d|%<(d|%<(,012d|%<x|%<#X|%<#010x|%<o|%<#o%n", n);
@@ -10,6 +10,7 @@ public class Formats {
             Double.NEGATIVE_INFINITY, null};
         for (Object d : reals) {
             System.out.printf("%f|%<.0f|%<.1f|%<.2f|%<,.3f|%<010.2f|%<-9.1f|%<+.20f|%<(.1f|%<e|%<.0e|%<12.2E%n", d);
+            System.out.printf("%g|%<.0g|%<,.9g|%<+012.3G|%<h|%<-9.3H|%n", d);
         }
         for (Object s : new Object[] {"text", "", "中文", null, true, false, 1.0, List.of(1, 2)}) {
             System.out.println("%s|%<6s|%<-6s|%<.2s|%<S|%<b|%<6B|".formatted(s));
@@ -30,13 +31,4 @@ public class Formats {
         row(all.length(), all.toString().hashCode());
         show(() -> String.format("%5.f", 1.0), () -> String.format("%-5"), () -> String.format("%$s", 1));
     }
-
-    interface Case { Object run() throws Exception; }
-
-    static void show(Case... cases) {
-        for (Case one : cases) {
-            try { System.out.println(one.run()); } catch (Exception e) { System.out.println(e); }
-        }
-    }
-    static void row(Object... values) { System.out.println(Arrays.deepToString(values)); }
 }

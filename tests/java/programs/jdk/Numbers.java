@@ -1,7 +1,7 @@
 // The boxes, Math, and the digits of doubles and floats.
 import java.util.*;
 
-public class Numbers {
+public class Numbers extends Checks {
     public static void main(String[] args) {
         for (long n : new long[] {0, 1, -1, 127, 128, -129, 1L << 31, 123456789012L, Long.MIN_VALUE, Long.MAX_VALUE}) {
             int i = (int) n;
@@ -56,13 +56,4 @@ public class Numbers {
         }
         row(Integer.parseInt("a12b", 1, 3, 10), Long.valueOf("-ff", 16), Short.valueOf("7", 8), Math.floorDiv(-7L, 2));
     }
-
-    interface Case { Object run() throws Exception; }
-
-    static void show(Case... cases) {
-        for (Case one : cases) {
-            try { System.out.println(one.run()); } catch (Exception e) { System.out.println(e); }
-        }
-    }
-    static void row(Object... values) { System.out.println(Arrays.deepToString(values)); }
 }

@@ -2,7 +2,7 @@
 import java.util.*;
 import java.util.regex.*;
 
-public class Regexes {
+public class Regexes extends Checks {
     public static void main(String[] args) {
         String[] patterns = {",", "", "|", "\\|", ".", "\\s+", "\\s*,\\s*", "\\W+", "[^a-c\\d]", "[]a-]", "[\\w.-]+",
             "a*", "a+?",
@@ -31,13 +31,4 @@ public class Regexes {
         row(m.appendTail(out), "a.\\Eb".split(Pattern.quote(".\\E")), Pattern.matches("orders-.*", "orders-eu"));
         row(m.replaceAll(match -> match.group(1).toUpperCase()), m.find(0), m.start("key"), m.end("key"));
     }
-
-    interface Case { Object run() throws Exception; }
-
-    static void show(Case... cases) {
-        for (Case one : cases) {
-            try { System.out.println(one.run()); } catch (Exception e) { System.out.println(e); }
-        }
-    }
-    static void row(Object... values) { System.out.println(Arrays.deepToString(values)); }
 }

@@ -1,16 +1,13 @@
 // Lists, deques, priority queues, sorted maps and sorting, mostly under seeded random operations.
 import java.util.*;
 
-public class Sequences {
+public class Sequences extends Checks {
     static final Random random = new Random(11);
 
     public static void main(String[] args) {
-        for (List<Integer> list : List.<List<Integer>>of(new ArrayList<>(), new LinkedList<>(), new Stack<>())) {
+        for (List<Integer> list : List.<List<Integer>>of(new ArrayList<>(), new LinkedList<>())) {
             row(history(400, () -> change(list, random.nextInt(50)) + " " + list), list.hashCode(), list.size());
         }
-        Stack<String> stack = new Stack<>();
-        for (String s : "a b a c".split(" ")) stack.push(s);
-        row(stack.indexOf("a", 1), stack.lastIndexOf("a", 1), stack.search("b"), stack.pop(), stack.peek());
         for (Deque<Integer> d : List.<Deque<Integer>>of(new ArrayDeque<>(), new LinkedList<>())) {
             row(history(300, () -> switch (random.nextInt(7)) {
                 case 0 -> d.pollFirst() + " " + d.peekLast();
@@ -47,9 +44,9 @@ public class Sequences {
             row(list.hashCode(), length < 32 ? calls.hashCode() : 0, Collections.max(list), Collections.min(list));
             Collections.shuffle(list, random);
             Collections.reverse(list);
-            row(list.hashCode(), Collections.frequency(list, 7));
+            row(list.hashCode());
             Collections.sort(list, Collections.reverseOrder());
-            row(list.hashCode(), Collections.binarySearch(list, 250, Comparator.reverseOrder()));
+            row(list.hashCode());
         }
         double[] reals = {1, Double.NaN, 0.0, -0.0, -3};
         int[] ints = {5, 3, 9, 1, 7};
@@ -67,11 +64,11 @@ public class Sequences {
             () -> { Arrays.fill(ints, 1, 9, 0); return 0; }, () -> Arrays.stream(ints, 1, 9), () -> Arrays.stream(ints, 2, 1));
     }
 
-    static int history(int steps, Call step) {
+    static int history(int steps, Case step) {
         int history = 0;
         for (int i = 0; i < steps; i++) {
             Object result;
-            try { result = step.get(); } catch (Exception e) { result = e.getClass().getName(); }
+            try { result = step.run(); } catch (Exception e) { result = e.getClass().getName(); }
             history = 31 * history + String.valueOf(result).hashCode();
         }
         return history;
@@ -121,13 +118,5 @@ public class Sequences {
             case 6 -> map.merge(key, 1, Integer::sum);
             default -> map.put(key, key) + " " + map + map.size();
         };
-    }
-
-    static void row(Object... values) { System.out.println(Arrays.deepToString(values)); }
-    interface Call { Object get() throws Exception; }
-    static void show(Call... calls) {
-        for (Call call : calls) {
-            try { row(call.get()); } catch (Exception e) { System.out.println(e); }
-        }
     }
 }

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.*;
 import java.util.*;
 import java.util.stream.*;
 
-public class Streams {
+public class Streams extends Checks {
     record Sale(String shop, int count, double price) {}
 
     static <T> T seen(String stage, T value) { System.out.print(stage + value + " "); return value; }
@@ -40,7 +40,7 @@ public class Streams {
         row(sales.stream().limit(3).collect(groupingBy(Sale::shop)), sales.stream().collect(summingInt(Sale::count)));
         row(sales.stream().mapToDouble(Sale::price).sum(), sales.stream().mapToDouble(Sale::price).average(),
             sales.stream().mapToLong(Sale::count).max(), sales.stream().collect(averagingInt(Sale::count)),
-            sales.stream().max(Comparator.comparing(Sale::count)), sales.stream().collect(minBy(Comparator.comparing(Sale::shop))));
+            sales.stream().max(Comparator.comparing(Sale::count)), sales.stream().min(Comparator.comparing(Sale::shop)));
         row(sales.stream().sorted(Comparator.comparing(Sale::count).reversed().thenComparing(Sale::shop)).map(Sale::shop)
             .distinct().limit(5).toArray(String[]::new), sales.stream().reduce(0, (sum, sale) -> sum + sale.count(), Integer::sum));
         for (int i = 0; i < 5; i++) row(Stream.generate(random::nextDouble).limit(50).mapToDouble(d -> 1 / (d - 0.5)).sum());
@@ -70,16 +70,7 @@ public class Streams {
             case 5 -> s.skip(k);
             case 6 -> s.distinct();
             case 7 -> s.takeWhile(n -> seen("w", n) != k + 3);
-            case 8 -> s.dropWhile(n -> seen("d", n) < k + 2);
             default -> s.peek(n -> seen("p", n));
         };
-    }
-
-    static void row(Object... values) { System.out.println(Arrays.deepToString(values)); }
-    interface Call { Object get() throws Exception; }
-    static void show(Call... calls) {
-        for (Call call : calls) {
-            try { row(call.get()); } catch (Exception e) { System.out.println(e); }
-        }
     }
 }

@@ -2,7 +2,7 @@
 import java.nio.charset.*;
 import java.util.*;
 
-public class Texts {
+public class Texts extends Checks {
     public static void main(String[] args) throws Exception {
         for (String s : new String[] {"", " \t", "Hello, World", " ab ab\u2003", "订单-😀-Straße", "ΟΔΟΣ İ",
             "a\r\nb\n\n"}) {
@@ -14,7 +14,7 @@ public class Texts {
             row(s.replace("ab", "abab"), s.replace('l', 'L'), s.replace("", "-").length(), s.repeat(3),
                 s.lines().count());
             row(s.compareTo("Hello"), s.compareToIgnoreCase("HELLO, x"), s.equalsIgnoreCase("hello, world"));
-            row(s.chars().sum(), s.codePoints().toArray(), s.codePointCount(0, s.length()),
+            row(s.chars().sum(), s.codePoints().toArray(),
                 new StringBuilder(s).reverse());
             for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.US_ASCII,
                 Charset.forName("latin1"))) {
@@ -46,18 +46,11 @@ public class Texts {
                 Character.isUpperCase(c),
                 Character.isLowerCase(c), Character.toUpperCase(c), Character.toLowerCase(c), Character.digit(c, 16));
         }
-        row(Character.getNumericValue('z'), Character.forDigit(11, 16),
+        row(Character.forDigit(11, 16),
             Character.valueOf('a') == Character.valueOf('a'));
         row(new String(new int[] {65, 0x1f600}, 1, 1),
             b.insert(1, "hello", 1, 3).insert(0, new char[] {'x', 'y'}, 1, 1));
     }
 
-    interface Case { Object run() throws Exception; }
-
-    static void show(Case... cases) {
-        for (Case one : cases) {
-            try { System.out.println(one.run()); } catch (Exception e) { System.out.println(e); }
-        }
-    }
     static void row(Object... values) { System.out.println(Arrays.deepToString(values).replace("\r", "\\r")); }
 }

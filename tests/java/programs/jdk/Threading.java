@@ -1,7 +1,8 @@
 // Threads, monitors, interrupts and shutdown hooks. The order of the output does not depend on the scheduler.
 import java.util.*;
+import java.util.concurrent.CountDownLatch;
 
-public class Threading {
+public class Threading extends Checks {
     static final Object LOCK = new Object();
     static final ThreadLocal<Integer> LOCAL = ThreadLocal.withInitial(() -> 7);
     static int counter, turn;
@@ -73,6 +74,8 @@ public class Threading {
         Thread.sleep(20);
         row(System.nanoTime() - before >= 20_000_000);
 
+        timer();
+
         Thread failing = new Thread("failing") { public void run() { throw new IllegalStateException("boom"); } };
         failing.setUncaughtExceptionHandler((thread, e) -> row(thread.getName(), e));
         failing.start();
@@ -87,12 +90,18 @@ public class Threading {
         start(() -> { main.join(); return "after main"; });
     }
 
-    interface Case { Object run() throws Exception; }
-
-    static void show(Case... cases) {
-        for (Case one : cases) {
-            try { System.out.println(one.run()); } catch (Exception e) { System.out.println(e); }
-        }
+    static void timer() throws InterruptedException {
+        Timer timer = new Timer();
+        CountDownLatch done = new CountDownLatch(3);
+        TimerTask repeated = new TimerTask() {
+            public void run() { row(Thread.currentThread(), done.getCount() > 1 || cancel()); done.countDown(); }
+        };
+        TimerTask late = new TimerTask() { public void run() { row("never"); } };
+        timer.schedule(late, 600_000);
+        timer.scheduleAtFixedRate(repeated, new Date(), 5);
+        done.await();
+        show(repeated::cancel, late::cancel, () -> { timer.schedule(late, -1); return null; },
+            () -> { timer.schedule(late, 0, 0); return null; }, () -> { timer.schedule(late, 0); return null; },
+            () -> { timer.cancel(); timer.schedule(late, new Date(), 1); return null; });
     }
-    static void row(Object... values) { System.out.println(Arrays.deepToString(values)); }
 }

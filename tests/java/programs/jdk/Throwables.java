@@ -2,7 +2,7 @@
 import java.io.*;
 import java.util.*;
 
-public class Throwables {
+public class Throwables extends Checks {
     enum Level { LOW, HIGH { public String toString() { return "high"; } } }
     static class Point implements Cloneable {
         int x = 1;
@@ -49,13 +49,4 @@ public class Throwables {
             System.clearProperty("topic"), System.getenv("NO_SUCH_VARIABLE"),
             System.getProperty("line.separator").length());
     }
-
-    interface Case { Object run() throws Exception; }
-
-    static void show(Case... cases) {
-        for (Case one : cases) {
-            try { System.out.println(one.run()); } catch (Exception e) { System.out.println(e); }
-        }
-    }
-    static void row(Object... values) { System.out.println(Arrays.deepToString(values)); }
 }

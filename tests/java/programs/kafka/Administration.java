@@ -1,5 +1,4 @@
 // The admin client's calls for topics, configs, offsets and groups.
-import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
 import org.apache.kafka.clients.admin.*;
@@ -10,26 +9,7 @@ import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 
-public class Administration {
-    static Map<String, Object> config(Object... pairs) {
-        Map<String, Object> config = new HashMap<>();
-        config.put("bootstrap.servers", System.getProperty("bootstrap.servers", "localhost:9092"));
-        for (int i = 0; i < pairs.length; i += 2) config.put((String) pairs[i], pairs[i + 1]);
-        return config;
-    }
-    static void print(Object line) { System.out.println(line); }
-    interface Action { void run() throws Exception; }
-    static void fails(Action action) {
-        try { action.run(); print("no exception"); }
-        catch (ExecutionException e) { print("future: " + e.getCause()); }
-        catch (Exception e) { print(e.getCause() == null ? e : e + " <- " + e.getCause()); }
-    }
-
-    static <V> List<ConsumerRecord<String, V>> read(Consumer<String, V> consumer, int count) {
-        List<ConsumerRecord<String, V>> records = new ArrayList<>();
-        while (records.size() < count) consumer.poll(Duration.ofMillis(100)).forEach(records::add);
-        return records;
-    }
+public class Administration extends Checks {
     /** The broker applies a change shortly after the controller has confirmed it. */
     static void until(Callable<Boolean> condition) throws Exception { while (!condition.call()) Thread.sleep(20); }
 
@@ -83,6 +63,7 @@ public class Administration {
             for (GroupListing listing : admin.listGroups().all().get()) {
                 if (listing.groupId().equals(topic)) print(listing);
             }
+            print(admin.listConsumerGroups().valid().get().stream().filter(it -> it.groupId().equals(topic)).toList());
             fails(() -> admin.deleteConsumerGroups(List.of(topic)).all().get());
         }
         admin.deleteConsumerGroups(List.of(topic)).all().get();
@@ -93,5 +74,6 @@ public class Administration {
         admin.close();
         print(deleted);
         fails(() -> admin.listTopics().names().get());
+        print(admin.listConsumerGroups().valid().get());
     }
 }

@@ -1,29 +1,16 @@
 // What the constructors throw, the defaults, and the classes that need no broker.
-import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.*;
+import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.common.utils.Utils;
+import org.slf4j.MDC;
 
-public class Configuration {
-    static Map<String, Object> config(Object... pairs) {
-        Map<String, Object> config = new HashMap<>();
-        config.put("bootstrap.servers", System.getProperty("bootstrap.servers", "localhost:9092"));
-        for (int i = 0; i < pairs.length; i += 2) config.put((String) pairs[i], pairs[i + 1]);
-        return config;
-    }
-    static void print(Object line) { System.out.println(line); }
-    interface Action { void run() throws Exception; }
-    static void fails(Action action) {
-        try { action.run(); print("no exception"); }
-        catch (ExecutionException e) { print("future: " + e.getCause()); }
-        catch (Exception e) { print(e.getCause() == null ? e : e + " <- " + e.getCause()); }
-    }
-
+public class Configuration extends Checks {
     static void producer(Object... pairs) {
         fails(() -> new KafkaProducer<>(config(pairs), new StringSerializer(), new StringSerializer()).close());
     }
@@ -44,7 +31,12 @@ public class Configuration {
 
     public static void main(String[] args) {
         for (Class<?> type : List.of(NotPublic.class, HiddenConstructor.class, WithParameter.class, Throwing.class)) {
-            fails(() -> new KafkaProducer<>(config("key.serializer", type, "value.serializer", type)));
+            try {
+                new KafkaProducer<>(config("key.serializer", type, "value.serializer", type));
+            } catch (KafkaException e) {
+                Throwable root = e.getCause().getCause();
+                row(e, e.getCause(), root instanceof ReflectiveOperationException, root.getClass(), root.getCause());
+            }
         }
         for (var definition : List.of(ProducerConfig.configDef(), ConsumerConfig.configDef(),
             AdminClientConfig.configDef())) {
@@ -66,7 +58,12 @@ public class Configuration {
         fails(() -> new KafkaProducer<>(config("key.serializer", StringDeserializer.class.getName(),
             "value.serializer", StringSerializer.class)));
         fails(() -> Admin.create(new Properties()));
+        fails(() -> Admin.create(config("bootstrap.servers", "localhost:port")));
         producer("acks", 1);
+        producer("metric.reporters", "Missing");
+        consumer("group.id", "configuration", "partition.assignment.strategy", "Missing");
+        producer(SaslConfigs.SASL_MECHANISM, "PLAIN", SslConfigs.SSL_KEYSTORE_TYPE_CONFIG, 1);
+        fails(() -> { throw new InvalidRecordException("no key", new NullPointerException()); });
         producer("acks", "2");
         producer("batch.size", 1L);
         producer("linger.ms", 1, "buffer.memory", 1_000_000L, "no.such.key", "x");
@@ -86,8 +83,10 @@ public class Configuration {
         consumer("group.id", "configuration", "group.protocol", "consumer", "session.timeout.ms", 10_000);
 
         roundTrip(new ShortSerializer(), new ShortDeserializer(), (short) -2);
-        roundTrip(new IntegerSerializer(), new IntegerDeserializer(), 0x80010203);
-        roundTrip(new LongSerializer(), new LongDeserializer(), -5_000_000_000L);
+        row(Serdes.String().getClass(), Serdes.String().serializer().getClass());
+        show(() -> { MDC.put("k", "v"); MDC.clear(); MDC.put(null, "v"); return null; });
+        roundTrip(Serdes.Integer().serializer(), Serdes.Integer().deserializer(), 0x80010203);
+        roundTrip(Serdes.Long().serializer(), Serdes.Long().deserializer(), -5_000_000_000L);
         roundTrip(new FloatSerializer(), new FloatDeserializer(), 1.5f);
         roundTrip(new DoubleSerializer(), new DoubleDeserializer(), -0.1);
         roundTrip(new BooleanSerializer(), new BooleanDeserializer(), true);

@@ -9,26 +9,7 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.common.errors.RecordDeserializationException;
 
-public class Consuming {
-    static Map<String, Object> config(Object... pairs) {
-        Map<String, Object> config = new HashMap<>();
-        config.put("bootstrap.servers", System.getProperty("bootstrap.servers", "localhost:9092"));
-        for (int i = 0; i < pairs.length; i += 2) config.put((String) pairs[i], pairs[i + 1]);
-        return config;
-    }
-    static void print(Object line) { System.out.println(line); }
-    interface Action { void run() throws Exception; }
-    static void fails(Action action) {
-        try { action.run(); print("no exception"); }
-        catch (ExecutionException e) { print("future: " + e.getCause()); }
-        catch (Exception e) { print(e.getCause() == null ? e : e + " <- " + e.getCause()); }
-    }
-
-    static <V> List<ConsumerRecord<String, V>> read(Consumer<String, V> consumer, int count) {
-        List<ConsumerRecord<String, V>> records = new ArrayList<>();
-        while (records.size() < count) consumer.poll(Duration.ofMillis(100)).forEach(records::add);
-        return records;
-    }
+public class Consuming extends Checks {
     static KafkaConsumer<String, String> consumer(Object... pairs) {
         return new KafkaConsumer<>(config(pairs), new StringDeserializer(), new StringDeserializer());
     }

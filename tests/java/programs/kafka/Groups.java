@@ -8,26 +8,7 @@ import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.serialization.*;
 
-public class Groups {
-    static Map<String, Object> config(Object... pairs) {
-        Map<String, Object> config = new HashMap<>();
-        config.put("bootstrap.servers", System.getProperty("bootstrap.servers", "localhost:9092"));
-        for (int i = 0; i < pairs.length; i += 2) config.put((String) pairs[i], pairs[i + 1]);
-        return config;
-    }
-    static void print(Object line) { System.out.println(line); }
-    interface Action { void run() throws Exception; }
-    static void fails(Action action) {
-        try { action.run(); print("no exception"); }
-        catch (ExecutionException e) { print("future: " + e.getCause()); }
-        catch (Exception e) { print(e.getCause() == null ? e : e + " <- " + e.getCause()); }
-    }
-
-    static <V> List<ConsumerRecord<String, V>> read(Consumer<String, V> consumer, int count) {
-        List<ConsumerRecord<String, V>> records = new ArrayList<>();
-        while (records.size() < count) consumer.poll(Duration.ofMillis(100)).forEach(records::add);
-        return records;
-    }
+public class Groups extends Checks {
     public static class Auditor implements ConsumerInterceptor<String, String> {
         public void configure(Map<String, ?> configs) { print("configure " + configs.get("client.id")); }
         public ConsumerRecords<String, String> onConsume(ConsumerRecords<String, String> records) {

@@ -8,21 +8,7 @@ import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.serialization.*;
 
-public class Producing {
-    static Map<String, Object> config(Object... pairs) {
-        Map<String, Object> config = new HashMap<>();
-        config.put("bootstrap.servers", System.getProperty("bootstrap.servers", "localhost:9092"));
-        for (int i = 0; i < pairs.length; i += 2) config.put((String) pairs[i], pairs[i + 1]);
-        return config;
-    }
-    static void print(Object line) { System.out.println(line); }
-    interface Action { void run() throws Exception; }
-    static void fails(Action action) {
-        try { action.run(); print("no exception"); }
-        catch (ExecutionException e) { print("future: " + e.getCause()); }
-        catch (Exception e) { print(e.getCause() == null ? e : e + " <- " + e.getCause()); }
-    }
-
+public class Producing extends Checks {
     public static class Tagger implements ProducerInterceptor<String, String> {
         public void configure(Map<String, ?> configs) {
             print("configure " + configs.get("client.id") + " " + configs.get("tag"));
@@ -40,6 +26,8 @@ public class Producing {
         public void configure(Map<String, ?> configs) {}
         public int partition(String topic, Object key, byte[] keyBytes, Object value, byte[] valueBytes,
             Cluster cluster) {
+            if (value.equals("a!")) print(cluster.toString().replace(cluster.nodes().get(0).toString(), "NODE")
+                .replaceAll("(id|leader) = [^,]{1,22},|\\[\\d\\]", ""));
             return key == null ? valueBytes.length % cluster.partitionCountForTopic(topic)
                 : Integer.parseInt((String) key);
         }
@@ -90,6 +78,11 @@ public class Producing {
             print("flushed " + first.isDone());
             lingering.send(new ProducerRecord<>("producing", 2, null, "3"), report);
         }
+        // The first batch cannot leave the buffer, because its partition does not exist.
+        var full = producer("partitioner.class", ByValueLength.class, "buffer.memory", 20_000, "max.block.ms", 2000);
+        full.send(new ProducerRecord<>("producing", "9", "v"));
+        full.send(new ProducerRecord<>("producing", "1", "v"), (metadata, e) -> print(metadata + " " + e.getClass()));
+        full.close(Duration.ZERO);
         try (Producer<String, String> custom = producer("interceptor.classes", Tagger.class.getName(), "tag", 7,
             "partitioner.class", ByValueLength.class)) {
             for (String value : List.of("a", "bad", "abcd")) {

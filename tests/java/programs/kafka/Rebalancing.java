@@ -9,15 +9,7 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.*;
 
-public class Rebalancing {
-    static Map<String, Object> config(Object... pairs) {
-        Map<String, Object> config = new HashMap<>();
-        config.put("bootstrap.servers", System.getProperty("bootstrap.servers", "localhost:9092"));
-        for (int i = 0; i < pairs.length; i += 2) config.put((String) pairs[i], pairs[i + 1]);
-        return config;
-    }
-    static void print(Object line) { System.out.println(line); }
-
+public class Rebalancing extends Checks {
     static class Member extends Thread implements ConsumerRebalanceListener {
         final KafkaConsumer<String, String> consumer;
         final BlockingQueue<String> events = new LinkedBlockingQueue<>();

@@ -9,21 +9,7 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.common.config.ConfigResource;
 
-public class Sharing {
-    static Map<String, Object> config(Object... pairs) {
-        Map<String, Object> config = new HashMap<>();
-        config.put("bootstrap.servers", System.getProperty("bootstrap.servers", "localhost:9092"));
-        for (int i = 0; i < pairs.length; i += 2) config.put((String) pairs[i], pairs[i + 1]);
-        return config;
-    }
-    static void print(Object line) { System.out.println(line); }
-    interface Action { void run() throws Exception; }
-    static void fails(Action action) {
-        try { action.run(); print("no exception"); }
-        catch (ExecutionException e) { print("future: " + e.getCause()); }
-        catch (Exception e) { print(e.getCause() == null ? e : e + " <- " + e.getCause()); }
-    }
-
+public class Sharing extends Checks {
     public static void main(String[] args) throws Exception {
         try (Admin admin = Admin.create(config());
             var producer = new KafkaProducer<>(config("linger.ms", 10_000), new StringSerializer(),
@@ -48,6 +34,7 @@ public class Sharing {
             for (int deliveries = 0; deliveries < 4; ) {
                 ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(200));
                 if (records.isEmpty()) continue;
+                print(records.nextOffsets());
                 fails(() -> consumer.poll(Duration.ZERO));
                 for (ConsumerRecord<String, String> record : records) {
                     AcknowledgeType type = ++deliveries > 3 ? AcknowledgeType.ACCEPT

@@ -1,5 +1,4 @@
 // Commit, abort, offsets in a transaction, and fencing.
-import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
 import org.apache.kafka.clients.admin.*;
@@ -9,29 +8,16 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.common.errors.ProducerFencedException;
 
-public class Transactions {
-    static Map<String, Object> config(Object... pairs) {
-        Map<String, Object> config = new HashMap<>();
-        config.put("bootstrap.servers", System.getProperty("bootstrap.servers", "localhost:9092"));
-        for (int i = 0; i < pairs.length; i += 2) config.put((String) pairs[i], pairs[i + 1]);
-        return config;
-    }
-    static void print(Object line) { System.out.println(line); }
-    interface Action { void run() throws Exception; }
-    static void fails(Action action) {
-        try { action.run(); print("no exception"); }
-        catch (ExecutionException e) { print("future: " + e.getCause()); }
-        catch (Exception e) { print(e.getCause() == null ? e : e + " <- " + e.getCause()); }
-    }
-
-    static <V> List<ConsumerRecord<String, V>> read(Consumer<String, V> consumer, int count) {
-        List<ConsumerRecord<String, V>> records = new ArrayList<>();
-        while (records.size() < count) consumer.poll(Duration.ofMillis(100)).forEach(records::add);
-        return records;
-    }
+public class Transactions extends Checks {
     static Producer<String, String> producer() {
         return new KafkaProducer<>(config("transactional.id", "transactions"), new StringSerializer(),
             new StringSerializer());
+    }
+    static void interrupt(Action call) throws Exception {
+        Thread.currentThread().interrupt();
+        fails(call);
+        Thread.interrupted();
+        call.run();
     }
 
     public static void main(String[] args) throws Exception {
@@ -60,9 +46,18 @@ public class Transactions {
             old.commitTransaction();
             print(consumer.committed(Set.of(partition)));
 
+            // After an interrupt, the same call resumes the wait.
+            Map<TopicPartition, OffsetAndMetadata> offsets = Map.of(partition, new OffsetAndMetadata(4));
+            for (Action end : List.<Action>of(old::commitTransaction, old::abortTransaction)) {
+                old.beginTransaction();
+                old.send(new ProducerRecord<>("transactions", "interrupted"));
+                interrupt(() -> old.sendOffsetsToTransaction(offsets, consumer.groupMetadata()));
+                interrupt(end);
+            }
+
             old.beginTransaction();
             old.send(new ProducerRecord<>("transactions", "fenced")).get();
-            current.initTransactions();
+            interrupt(current::initTransactions);
             try { old.commitTransaction(); } catch (ProducerFencedException e) { print(e); }
         }
     }

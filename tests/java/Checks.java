@@ -1,0 +1,36 @@
+// What the programs in programs/jdk and programs/kafka share. They extend this class.
+import java.time.Duration;
+import java.util.*;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.consumer.*;
+
+public class Checks {
+    interface Case { Object run() throws Exception; }
+    interface Action { void run() throws Exception; }
+
+    static void print(Object line) { System.out.println(line); }
+    static void row(Object... values) { print(Arrays.deepToString(values)); }
+    /** Prints the result or the exception of each. */
+    static void show(Case... cases) {
+        for (Case one : cases) {
+            try { row(one.run()); } catch (Exception e) { print(e); }
+        }
+    }
+    static void fails(Action action) {
+        try { action.run(); print("no exception"); }
+        catch (ExecutionException e) { print("future: " + e.getCause()); }
+        catch (Exception e) { print(e.getCause() == null ? e : e + " <- " + e.getCause()); }
+    }
+
+    static Map<String, Object> config(Object... pairs) {
+        Map<String, Object> config = new HashMap<>();
+        config.put("bootstrap.servers", System.getProperty("bootstrap.servers", "localhost:9092"));
+        for (int i = 0; i < pairs.length; i += 2) config.put((String) pairs[i], pairs[i + 1]);
+        return config;
+    }
+    static <V> List<ConsumerRecord<String, V>> read(Consumer<String, V> consumer, int count) {
+        List<ConsumerRecord<String, V>> records = new ArrayList<>();
+        while (records.size() < count) consumer.poll(Duration.ofMillis(100)).forEach(records::add);
+        return records;
+    }
+}
