@@ -1,7 +1,6 @@
-// ReentrantLock and its conditions.
+// ReentrantLock.
 package java.util.concurrent.locks;
 
-import java.util.*;
 import java.util.concurrent.*;
 import steplog.Threads;
 
@@ -11,14 +10,6 @@ public interface Lock {
     boolean tryLock();
     boolean tryLock(long timeout, TimeUnit unit) throws InterruptedException;
     void unlock();
-    Condition newCondition();
-}
-
-public interface Condition {
-    void await() throws InterruptedException;
-    boolean await(long timeout, TimeUnit unit) throws InterruptedException;
-    void signal();
-    void signalAll();
 }
 
 public class ReentrantLock implements Lock {
@@ -35,36 +26,18 @@ public class ReentrantLock implements Lock {
         return isHeldByCurrentThread() && ++holds > 0;
     }
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException { return acquire(unit.limit(time)); }
-    public void unlock() { checkOwner(); if (--holds == 0) { owner = null; Threads.signal(); } }
+    public void unlock() {
+        if (!isHeldByCurrentThread()) throw new IllegalMonitorStateException();
+        if (--holds == 0) { owner = null; Threads.signal(); }
+    }
     public boolean isLocked() { return owner != null; }
     public boolean isHeldByCurrentThread() { return owner == Thread.currentThread(); }
     public int getHoldCount() { return isHeldByCurrentThread() ? holds : 0; }
-    public Condition newCondition() { return new Waiters(); }
     public String toString() {
         return super.toString() + (owner == null ? "[Unlocked]" : "[Locked by thread " + owner.getName() + "]");
     }
-    private void checkOwner() { if (!isHeldByCurrentThread()) throw new IllegalMonitorStateException(); }
     private boolean acquire(long nanos) throws InterruptedException {
         if (Thread.interrupted()) throw new InterruptedException();
         return (isHeldByCurrentThread() || turnstile.pass(() -> owner == null, nanos)) && tryLock();
-    }
-
-    private class Waiters implements Condition {
-        final LinkedList<Thread> threads = new LinkedList<>();
-
-        public void await() throws InterruptedException { block(-1); }
-        public boolean await(long time, TimeUnit unit) throws InterruptedException { return block(unit.limit(time)); }
-        public void signal() { checkOwner(); threads.poll(); }
-        public void signalAll() { checkOwner(); threads.clear(); }
-        boolean block(long nanos) throws InterruptedException {
-            checkOwner();
-            Thread self = owner;
-            int held = holds;
-            threads.add(self);
-            holds = 1;
-            unlock();
-            try { return Turnstile.await(() -> !threads.contains(self), nanos); }
-            finally { threads.remove(self); lock(); holds = held; }
-        }
     }
 }

@@ -44,10 +44,6 @@ public final class Character implements Serializable, Comparable<Character> {
         if (digit < 0 || digit >= radix || radix < 2 || radix > 36) return '\0';
         return (char) (digit < 10 ? '0' + digit : 'a' + digit - 10);
     }
-    public static int getNumericValue(int c) {
-        if (c > 127) Vm.unsupported("Character.getNumericValue outside ASCII");
-        return digit(c, 36);
-    }
     public static boolean isLetter(char c) { return isLetter((int) c); }
     public static boolean isDigit(char c) { return isDigit((int) c); }
     public static boolean isLetterOrDigit(char c) { return isLetterOrDigit((int) c); }
@@ -55,7 +51,6 @@ public final class Character implements Serializable, Comparable<Character> {
     public static boolean isLowerCase(char c) { return isLowerCase((int) c); }
     public static boolean isWhitespace(char c) { return isWhitespace((int) c); }
     public static int digit(char c, int radix) { return digit((int) c, radix); }
-    public static int getNumericValue(char c) { return getNumericValue((int) c); }
     private static int changeCase(int c, boolean upper) {
         String changed = Vm.changeCase(toString(c), upper);
         if (c >= 0xd800 && c < 0xe000) return c;

@@ -89,7 +89,6 @@ public final class String implements Serializable, Comparable<String>, CharSeque
         char high = charAt(index), low = index + 1 < length() ? charAt(index + 1) : high;
         return Character.isSurrogatePair(high, low) ? Character.toCodePoint(high, low) : high;
     }
-    public int codePointCount(int begin, int end) { return (int) substring(begin, end).codePoints().count(); }
     public IntStream codePoints() {
         return IntStream.range(0, length()).filter(i -> i == 0 || codePointAt(i - 1) < 0x10000).map(this::codePointAt);
     }

@@ -47,7 +47,6 @@ public final class Collectors {
     public static <T> Collector<T, ?, List<T>> toUnmodifiableList() {
         return collectingAndThen(toList(), List::copyOf);
     }
-    public static <T> Collector<T, ?, Set<T>> toUnmodifiableSet() { return collectingAndThen(toSet(), Set::copyOf); }
     public static Collector<CharSequence, ?, String> joining() { return joining(""); }
     public static Collector<CharSequence, ?, String> joining(CharSequence between) { return joining(between, "", ""); }
     public static Collector<CharSequence, ?, String> joining(CharSequence between, CharSequence a, CharSequence z) {
@@ -58,19 +57,10 @@ public final class Collectors {
             Function<? super T, ? extends U> f, Collector<? super U, A, R> next) {
         return new Collector<T, A, R>(next.supplier, (r, e) -> next.adder.accept(r, f.apply(e)), next.finisher);
     }
-    public static <T, A, R> Collector<T, ?, R> filtering(Predicate<? super T> p, Collector<? super T, A, R> c) {
-        return new Collector<T, A, R>(c.supplier, (r, e) -> { if (p.test(e)) c.adder.accept(r, e); }, c.finisher);
-    }
     public static <T, A, R, RR> Collector<T, A, RR> collectingAndThen(Collector<T, A, R> c, Function<R, RR> f) {
         return new Collector<T, A, RR>(c.supplier, c.adder, r -> f.apply(c.finisher.apply(r)));
     }
     public static <T> Collector<T, ?, Long> counting() { return summingLong(e -> 1); }
-    public static <T> Collector<T, ?, Optional<T>> minBy(Comparator<? super T> c) {
-        return reducing(BinaryOperator.minBy(c));
-    }
-    public static <T> Collector<T, ?, Optional<T>> maxBy(Comparator<? super T> c) {
-        return reducing(BinaryOperator.maxBy(c));
-    }
     public static <T> Collector<T, ?, Integer> summingInt(ToIntFunction<? super T> f) {
         return new Collector<T, int[], Integer>(() -> new int[1], (r, e) -> r[0] += f.applyAsInt(e), r -> r[0]);
     }
@@ -91,11 +81,7 @@ public final class Collectors {
         return new Collector<T, long[], Double>(() -> new long[2], (r, e) -> { r[0] += f.applyAsLong(e); r[1]++; },
             r -> r[1] == 0 ? ifEmpty : Double.valueOf((double) r[0] / r[1]));
     }
-    public static <T> Collector<T, ?, T> reducing(T start, BinaryOperator<T> f) { return reducing(start, e -> e, f); }
-    public static <T, U> Collector<T, ?, U> reducing(U zero, Function<? super T, ? extends U> f, BinaryOperator<U> op) {
-        return Collector.<T, U, U>folding(zero, (r, e) -> op.apply(r, f.apply(e)), r -> r);
-    }
-    public static <T> Collector<T, ?, Optional<T>> reducing(BinaryOperator<T> f) {
+    static <T> Collector<T, ?, Optional<T>> reducing(BinaryOperator<T> f) {
         Object none = new Object();
         return Collector.<T, Object, Optional<T>>folding(
             none, (r, e) -> r == none ? e : f.apply((T) r, e), r -> r == none ? Optional.empty() : Optional.of((T) r));

@@ -102,10 +102,6 @@ public final class Stream<T> implements AutoCloseable {
         first.mayStop = true;
         return select((e, to) -> { if (!to.hasStopped && p.test(e)) to.emit(e); else to.hasStopped = true; });
     }
-    public Stream<T> dropWhile(Predicate<? super T> p) {
-        boolean[] on = {false};
-        return filter(e -> on[0] = on[0] || !p.test(e));
-    }
 
     public void forEach(Consumer<? super T> action) {
         link(action);

@@ -222,14 +222,6 @@ public final class Arrays {
     static int order(Comparator<?> c, Object a, Object b) {
         return c == null ? ((Comparable<Object>) a).compareTo(b) : ((Comparator<Object>) c).compare(a, b);
     }
-    static int bisect(int low, int end, IntUnaryOperator orderAt) {
-        for (int high = end - 1; low <= high; ) {
-            int middle = low + high >>> 1, order = orderAt.applyAsInt(middle);
-            if (order == 0) return middle;
-            if (order < 0) low = middle + 1; else high = middle - 1;
-        }
-        return -low - 1;
-    }
     private static void sortBoxed(Object a, int from, int to, BiConsumer<Object, Integer> store) {
         Object[] boxes = new Object[range(a, from, to)];
         for (int i = from; i < to; i++) boxes[i - from] = at(a, i);

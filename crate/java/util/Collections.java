@@ -39,12 +39,6 @@ public final class Collections {
     public static <T> void sort(List<T> list, Comparator<? super T> c) { list.sort(c); }
     public static <T> Comparator<T> reverseOrder() { return reverseOrder(null); }
     public static <T> Comparator<T> reverseOrder(Comparator<T> c) { return (a, b) -> Arrays.order(c, b, a); }
-    public static <T> int binarySearch(List<? extends Comparable<? super T>> list, T key) {
-        return Arrays.bisect(0, list.size(), i -> Arrays.order(null, list.get(i), key));
-    }
-    public static <T> int binarySearch(List<? extends T> list, T key, Comparator<? super T> c) {
-        return Arrays.bisect(0, list.size(), i -> Arrays.order(c, list.get(i), key));
-    }
     public static void swap(List<?> list, int i, int j) {
         List<Object> elements = (List<Object>) list;
         elements.set(i, elements.set(j, elements.get(i)));
@@ -54,7 +48,6 @@ public final class Collections {
     public static void shuffle(List<?> list, Random random) {
         for (int i = list.size(); i > 1; i--) swap(list, i - 1, random.nextInt(i));
     }
-    public static <T> void fill(List<? super T> list, T e) { for (int i = 0; i < list.size(); i++) list.set(i, e); }
     public static <T extends Object & Comparable<? super T>> T min(Collection<? extends T> c) {
         return best(c, null, -1);
     }
@@ -63,16 +56,6 @@ public final class Collections {
     }
     public static <T> T min(Collection<? extends T> c, Comparator<? super T> order) { return best(c, order, -1); }
     public static <T> T max(Collection<? extends T> c, Comparator<? super T> order) { return best(c, order, 1); }
-    public static int frequency(Collection<?> c, Object o) {
-        int count = 0;
-        for (Object e : c) if (Objects.equals(o, e)) count++;
-        return count;
-    }
-    public static boolean disjoint(Collection<?> a, Collection<?> b) {
-        boolean searchesA = a instanceof Set || !(b instanceof Set) && a.size() > b.size();
-        for (Object e : searchesA ? b : a) if (searchesA ? a.contains(e) : b.contains(e)) return false;
-        return true;
-    }
     public static <T> boolean addAll(Collection<? super T> c, T... elements) {
         boolean changed = false;
         for (T e : elements) changed |= c.add(e);

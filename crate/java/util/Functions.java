@@ -46,15 +46,11 @@ public interface Predicate<T> {
     default Predicate<T> and(Predicate<? super T> other) { return t -> test(t) && other.test(t); }
     default Predicate<T> or(Predicate<? super T> other) { return t -> test(t) || other.test(t); }
     default Predicate<T> negate() { return t -> !test(t); }
-    static <T> Predicate<T> isEqual(Object target) { return t -> target == null ? t == null : target.equals(t); }
     static <T> Predicate<T> not(Predicate<? super T> target) { return t -> !target.test(t); }
 }
 
 public interface BiPredicate<T, U> {
     boolean test(T t, U u);
-    default BiPredicate<T, U> and(BiPredicate<? super T, ? super U> p) { return (t, u) -> test(t, u) && p.test(t, u); }
-    default BiPredicate<T, U> or(BiPredicate<? super T, ? super U> p) { return (t, u) -> test(t, u) || p.test(t, u); }
-    default BiPredicate<T, U> negate() { return (t, u) -> !test(t, u); }
 }
 
 public interface IntSupplier { int getAsInt(); }
@@ -77,10 +73,8 @@ public interface ToLongFunction<T> { long applyAsLong(T value); }
 public interface LongToIntFunction { int applyAsInt(long value); }
 public interface LongToDoubleFunction { double applyAsDouble(long value); }
 
-public interface DoubleSupplier { double getAsDouble(); }
 public interface DoubleConsumer { void accept(double value); }
 public interface DoublePredicate { boolean test(double value); }
 public interface DoubleFunction<R> { R apply(double value); }
 public interface DoubleUnaryOperator { double applyAsDouble(double operand); }
-public interface DoubleBinaryOperator { double applyAsDouble(double left, double right); }
 public interface ToDoubleFunction<T> { double applyAsDouble(T value); }

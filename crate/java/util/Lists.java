@@ -92,20 +92,6 @@ public class ArrayList<E> extends ArrayStore<E> implements Cloneable {
     }
 }
 
-public class Stack<E> extends ArrayStore<E> {
-    public E push(E e) { add(e); return e; }
-    public E pop() { peek(); return remove(count - 1); }
-    public E peek() { if (count == 0) throw new EmptyStackException(); return get(count - 1); }
-    public boolean empty() { return count == 0; }
-    public int search(Object o) { int index = lastIndexOf(o); return index < 0 ? -1 : count - index; }
-    public int indexOf(Object o, int from) {
-        int index = subList(Math.min(from, size()), size()).indexOf(o);
-        return index < 0 ? -1 : from + index;
-    }
-    public int lastIndexOf(Object o, int from) { return subList(0, Math.max(0, from + 1)).lastIndexOf(o); }
-    void rejectIndex(int index) { throw new ArrayIndexOutOfBoundsException(index); }
-}
-
 /** What a deque can derive from its four basic operations. */
 interface DequeAliases<E> extends Deque<E> {
     default boolean offer(E e) { return offerLast(e); }

@@ -11,7 +11,6 @@ public final class Objects {
     public static int hash(Object... values) { return Arrays.hashCode(values); }
     public static String toString(Object o) { return String.valueOf(o); }
     public static String toString(Object o, String nullDefault) { return o == null ? nullDefault : o.toString(); }
-    public static <T> int compare(T a, T b, Comparator<? super T> c) { return a == b ? 0 : c.compare(a, b); }
     public static boolean isNull(Object o) { return o == null; }
     public static boolean nonNull(Object o) { return o != null; }
     public static <T> T requireNonNull(T o) { if (o == null) throw new NullPointerException(); return o; }
@@ -24,9 +23,6 @@ public final class Objects {
         return o;
     }
     public static <T> T requireNonNullElse(T o, T other) { return o != null ? o : requireNonNull(other, "defaultObj"); }
-    public static <T> T requireNonNullElseGet(T o, Supplier<? extends T> other) {
-        return o != null ? o : requireNonNull(other.get(), "supplier.get()");
-    }
     public static int checkIndex(int index, int length) { return (int) checkIndex((long) index, (long) length); }
     public static long checkIndex(long index, long length) {
         if (index >= 0 && index < length) return index;
@@ -93,7 +89,6 @@ public final class StringJoiner {
         body = (body == null ? new StringBuilder() : body.append(delimiter)).append(String.valueOf(element));
         return this;
     }
-    public StringJoiner merge(StringJoiner other) { return other.body == null ? this : add(other.body); }
     public int length() { return toString().length(); }
     public String toString() { return body == null ? emptyValue : prefix + body + suffix; }
 }
@@ -115,5 +110,3 @@ public class ConcurrentModificationException extends RuntimeException {
         if (expected != modCount) throw new ConcurrentModificationException();
     }
 }
-
-public class EmptyStackException extends RuntimeException {}

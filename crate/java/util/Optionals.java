@@ -55,11 +55,9 @@ public final class OptionalInt extends Maybe<Integer> {
     public static OptionalInt of(int value) { return new OptionalInt(value); }
     public int getAsInt() { return require(); }
     public int orElse(int other) { return value != null ? value : other; }
-    public int orElseGet(IntSupplier other) { return value != null ? value : other.getAsInt(); }
     public int orElseThrow() { return require(); }
     public <X extends Throwable> int orElseThrow(Supplier<? extends X> e) throws X { return require(e); }
     public void ifPresent(IntConsumer action) { if (value != null) action.accept(value); }
-    public void ifPresentOrElse(IntConsumer f, Runnable or) { if (isEmpty()) or.run(); else f.accept(value); }
 }
 
 public final class OptionalLong extends Maybe<Long> {
@@ -68,11 +66,9 @@ public final class OptionalLong extends Maybe<Long> {
     public static OptionalLong of(long value) { return new OptionalLong(value); }
     public long getAsLong() { return require(); }
     public long orElse(long other) { return value != null ? value : other; }
-    public long orElseGet(LongSupplier other) { return value != null ? value : other.getAsLong(); }
     public long orElseThrow() { return require(); }
     public <X extends Throwable> long orElseThrow(Supplier<? extends X> e) throws X { return require(e); }
     public void ifPresent(LongConsumer action) { if (value != null) action.accept(value); }
-    public void ifPresentOrElse(LongConsumer f, Runnable or) { if (isEmpty()) or.run(); else f.accept(value); }
 }
 
 public final class OptionalDouble extends Maybe<Double> {
@@ -81,9 +77,7 @@ public final class OptionalDouble extends Maybe<Double> {
     public static OptionalDouble of(double value) { return new OptionalDouble(value); }
     public double getAsDouble() { return require(); }
     public double orElse(double other) { return value != null ? value : other; }
-    public double orElseGet(DoubleSupplier other) { return value != null ? value : other.getAsDouble(); }
     public double orElseThrow() { return require(); }
     public <X extends Throwable> double orElseThrow(Supplier<? extends X> e) throws X { return require(e); }
     public void ifPresent(DoubleConsumer action) { if (value != null) action.accept(value); }
-    public void ifPresentOrElse(DoubleConsumer f, Runnable or) { if (isEmpty()) or.run(); else f.accept(value); }
 }
