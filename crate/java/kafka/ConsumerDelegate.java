@@ -24,7 +24,7 @@ final class ConsumerDelegate<K, V> {
     private Deserializer<V> valueDeserializer;
     ConsumerRebalanceListener listener;
     /** The application's callbacks that are due. They run in its next blocking call. */
-    final ArrayDeque<Runnable> callbacks = new ArrayDeque<>();
+    final ArrayDeque<Runnable> callbacks = new ArrayDeque<>(), commitCallbacks = new ArrayDeque<>();
     private Thread owner;
     private int depth;
     private boolean wakeup, closing, closed, hasPolled;
@@ -87,12 +87,17 @@ final class ConsumerDelegate<K, V> {
     Call await(Call call, boolean isWakeable) {
         RuntimeException thrown = null;
         boolean isCancelled = false;
+        // While the classic consumer leaves, only its last automatic commit runs those of commitAsync.
+        boolean runsCommitCallbacks = isWakeable || !isClassic()
+            || closing && !"false".equalsIgnoreCase(config.get("enable.auto.commit"));
+        Supplier<ArrayDeque<Runnable>> due =
+            () -> callbacks.isEmpty() && runsCommitCallbacks ? commitCallbacks : callbacks;
         while (true) {
             boolean mayWake = isWakeable && !isCancelled, mayCall = thrown == null;
             channel.awaitUninterruptibly(() ->
-                call.done || call.rebalance != null || mayCall && !callbacks.isEmpty() || mayWake && mustWake());
-            if (mayCall && !callbacks.isEmpty()) {
-                try { callbacks.poll().run(); continue; } catch (RuntimeException e) { thrown = e; }
+                call.done || call.rebalance != null || mayCall && !due.get().isEmpty() || mayWake && mustWake());
+            if (mayCall && !due.get().isEmpty()) {
+                try { due.get().poll().run(); continue; } catch (RuntimeException e) { thrown = e; }
             } else if (call.rebalance != null) {
                 Object[] rebalance = call.rebalance;
                 call.rebalance = null;

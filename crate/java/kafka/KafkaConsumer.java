@@ -159,10 +159,11 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
         delegate.locked(() -> {
             Call call = delegate.channel.start(null, command, arguments);
             call.hasCallback = true;
-            ArrayDeque<Runnable> due = delegate.callbacks;
+            ArrayDeque<Runnable> due = delegate.commitCallbacks;
             if (callback != null) call.onResult = () -> due.add(() -> callback.onComplete(offsets, call.failure()));
             delegate.channel.awaitUninterruptibly(() -> call.returned);
             if (call.threw) throw call.failure();
+            while (!delegate.callbacks.isEmpty()) delegate.callbacks.poll().run();
             // Those of earlier commits. An empty commit completes at once, but its callback waits for the next call.
             while (due.size() > (call.done && callback != null ? 1 : 0)) due.poll().run();
             return null;

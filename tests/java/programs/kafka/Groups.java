@@ -55,6 +55,15 @@ public class Groups extends Checks {
                 consumer.commitSync(Map.of(partition, new OffsetAndMetadata(2, "note")), Duration.ofSeconds(30));
                 print(consumer.committed(Set.of(partition, other)));
             }
+            for (boolean isAutomatic : List.of(false, true)) {
+                try (var consumer =
+                    member("groups-closing", "group.protocol", protocol, "enable.auto.commit", isAutomatic)) {
+                    consumer.assign(List.of(other));
+                    consumer.commitSync(Map.of(other, new OffsetAndMetadata(0)));
+                    consumer.commitAsync(Map.of(other, new OffsetAndMetadata(1)),
+                        (offsets, e) -> row("during close", protocol, isAutomatic));
+                }
+            }
         }
         try (var consumer = member("groups-classic", "enable.auto.commit", true, "auto.commit.interval.ms", 600_000,
             "interceptor.classes", List.of(Auditor.class))) {
