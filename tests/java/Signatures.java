@@ -127,6 +127,8 @@ public class Signatures {
                 members.add(new Api(name, name, isStatic, erase(field.getType(), variables), Set.of()));
             }
             if (!(member instanceof MethodTree method)) continue;
+            // Only the compiler's corrections use these.
+            if (method.getModifiers().getAnnotations().toString().contains("Removed(")) continue;
             // The compiler turns `new String(…)` into a call of `create`.
             boolean creates = isString && method.getName().contentEquals("create");
             boolean isConstructor = creates || method.getReturnType() == null;

@@ -45,6 +45,8 @@ public interface Admin extends AutoCloseable {
         Map<TopicPartition, OffsetAndMetadata> offsets);
     default void close() { close(Duration.ofMillis(Long.MAX_VALUE)); }
     void close(Duration timeout);
+    @Removed("close(Duration.ofMillis($2.toMillis($1)))")
+    void close(long timeout, java.util.concurrent.TimeUnit unit);
 }
 
 public abstract class AdminClient implements Admin {

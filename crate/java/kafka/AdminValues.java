@@ -56,10 +56,7 @@ public class NewPartitions {
     private final int total;
     private NewPartitions(int total) { this.total = total; }
     public static NewPartitions increaseTo(int total) { return new NewPartitions(total); }
-    public static NewPartitions increaseTo(int total, List<List<Integer>> assignments) {
-        if (assignments != null) Vm.unsupported("NewPartitions with assignments");
-        return new NewPartitions(total);
-    }
+    @Unsupported public static native NewPartitions increaseTo(int total, List<List<Integer>> assignments);
     public int totalCount() { return total; }
     public String toString() { return "(totalCount=" + total + ", newAssignments=null)"; }
 }

@@ -53,6 +53,13 @@ public interface Consumer<K, V> extends Closeable {
     void close(Duration timeout);
     void close(CloseOptions options);
     void wakeup();
+
+    @steplog.Removed("poll(Duration.ofMillis($1))")
+    ConsumerRecords<K, V> poll(long timeout);
+    @steplog.Removed("committed(Set.of($1)).get($1)")
+    OffsetAndMetadata committed(TopicPartition partition);
+    @steplog.Removed("close(Duration.ofMillis($2.toMillis($1)))")
+    void close(long timeout, java.util.concurrent.TimeUnit unit);
 }
 
 public interface ConsumerRebalanceListener {

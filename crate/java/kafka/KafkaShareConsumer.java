@@ -26,7 +26,7 @@ public interface ShareConsumer<K, V> extends Closeable {
     ConsumerRecords<K, V> poll(Duration timeout);
     void acknowledge(ConsumerRecord<K, V> record);
     void acknowledge(ConsumerRecord<K, V> record, AcknowledgeType type);
-    void acknowledge(String topic, int partition, long offset, AcknowledgeType type);
+    @Unsupported void acknowledge(String topic, int partition, long offset, AcknowledgeType type);
     Map<TopicIdPartition, Optional<KafkaException>> commitSync();
     Map<TopicIdPartition, Optional<KafkaException>> commitSync(Duration timeout);
     void commitAsync();
@@ -97,10 +97,6 @@ public class KafkaShareConsumer<K, V> implements ShareConsumer<K, V> {
     public void acknowledge(ConsumerRecord<K, V> record) { acknowledge(record, AcknowledgeType.ACCEPT); }
     public void acknowledge(ConsumerRecord<K, V> record, AcknowledgeType type) {
         delegate.call("acknowledge", Wire.list(record.topic(), record.partition()), record.offset(), (int) type.id);
-    }
-    /** Only for a record that could not be deserialized, which stops the program here. */
-    public void acknowledge(String topic, int partition, long offset, AcknowledgeType type) {
-        Vm.unsupported("KafkaShareConsumer.acknowledge by offset");
     }
     public Map<TopicIdPartition, Optional<KafkaException>> commitSync() { return commitSync(null); }
     public Map<TopicIdPartition, Optional<KafkaException>> commitSync(Duration timeout) {

@@ -24,6 +24,11 @@ public interface Producer<K, V> extends Closeable {
     List<PartitionInfo> partitionsFor(String topic);
     void close();
     void close(Duration timeout);
+
+    @steplog.Removed("sendOffsetsToTransaction($1, new ConsumerGroupMetadata($2))")
+    void sendOffsetsToTransaction(Map<TopicPartition, OffsetAndMetadata> offsets, String groupId);
+    @steplog.Removed("close(Duration.ofMillis($2.toMillis($1)))")
+    void close(long timeout, java.util.concurrent.TimeUnit unit);
 }
 
 public interface Callback { void onCompletion(RecordMetadata metadata, Exception exception); }

@@ -10,7 +10,6 @@ import steplog.*;
 
 public final class String implements Serializable, Comparable<String>, CharSequence {
     public static final Comparator<String> CASE_INSENSITIVE_ORDER = (a, b) -> a.compareToIgnoreCase(b);
-    private static final String HIGH_BYTE = "the deprecated conversions between bytes and text without a charset";
 
     static String create() { return create(""); }
     static String create(String text) { return create(text.toCharArray()); }
@@ -43,7 +42,10 @@ public final class String implements Serializable, Comparable<String>, CharSeque
         return text.toString();
     }
     static String create(byte[] bytes, int high) { return create(bytes, high, 0, 0); }
-    static String create(byte[] bytes, int high, int offset, int count) { Vm.unsupported(HIGH_BYTE); return null; }
+    static String create(byte[] bytes, int high, int offset, int count) {
+        Vm.unsupported("the deprecated String constructor with a high byte");
+        return null;
+    }
     static void checkCount(int offset, int count, int length) {
         if (offset >= 0 && count >= 0 && offset <= length - count) return;
         throw new StringIndexOutOfBoundsException("offset " + offset + ", count " + count + ", length " + length);
@@ -102,7 +104,7 @@ public final class String implements Serializable, Comparable<String>, CharSeque
     public byte[] getBytes(String name) throws UnsupportedEncodingException {
         return getBytes(Charset.forName(name));
     }
-    public void getBytes(int begin, int end, byte[] to, int at) { Vm.unsupported(HIGH_BYTE); }
+    @Unsupported public native void getBytes(int begin, int end, byte[] to, int at);
 
     public boolean equals(Object other) { return other instanceof String && Vm.compare(this, (String) other) == 0; }
     public boolean contentEquals(CharSequence other) { return equals(other.toString()); }

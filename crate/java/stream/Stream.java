@@ -17,10 +17,8 @@ public final class StreamSupport {
         }
         return stream;
     }
-    public static <T> Stream<T> stream(Supplier<? extends Spliterator<T>> f, int characteristics, boolean parallel) {
-        steplog.Vm.unsupported("a stream from a supplier of a Spliterator");
-        return null;
-    }
+    @steplog.Unsupported
+    public static native <T> Stream<T> stream(Supplier<? extends Spliterator<T>> f, int flags, boolean parallel);
 }
 
 public final class Stream<T> implements AutoCloseable {

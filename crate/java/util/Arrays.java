@@ -4,7 +4,7 @@ package java.util;
 
 import java.util.function.*;
 import java.util.stream.*;
-import steplog.Vm;
+import steplog.*;
 
 public final class Arrays {
     /** Below this length, Java sorts by binary insertion. Doing so too gives a comparator the same calls. */
@@ -25,11 +25,8 @@ public final class Arrays {
     public static boolean deepEquals(Object[] a, Object[] b) { return same(a, b); }
     public static <T> T[] copyOf(T[] a, int length) { return copyOfRange(a, 0, new Object[length].length); }
     public static <T> T[] copyOfRange(T[] a, int i, int j) { return copy(a, i, Vm.newArrayLike(a, span(i, j))); }
-    public static <T, U> T[] copyOf(U[] a, int n, Class<? extends T[]> type) { return copyOfRange(a, 0, n, type); }
-    public static <T, U> T[] copyOfRange(U[] a, int from, int to, Class<? extends T[]> type) {
-        Vm.unsupported("creating an array from a Class");
-        return null;
-    }
+    @Unsupported public static native <T, U> T[] copyOf(U[] a, int n, Class<? extends T[]> type);
+    @Unsupported public static native <T, U> T[] copyOfRange(U[] a, int from, int to, Class<? extends T[]> type);
     public static <T> void sort(T[] a, Comparator<? super T> c) { mergeSort(a, 0, a.length, c); }
     public static <T> void sort(T[] a, int i, int j, Comparator<? super T> c) { range(a, i, j); mergeSort(a, i, j, c); }
     public static void sort(Object[] a, int from, int to) { sort(a, from, to, null); }

@@ -74,8 +74,7 @@ public class Random implements Serializable {
         }
         return spare;
     }
-    // This one uses another algorithm.
-    public double nextGaussian(double mean, double stddev) { Vm.unsupported("nextGaussian(mean, stddev)"); return 0; }
+    @steplog.Unsupported public native double nextGaussian(double mean, double stddev);
     public IntStream ints() { return IntStream.generate(() -> nextInt()); }
     public IntStream ints(long count) { return ints().limit(count); }
     public IntStream ints(int origin, int bound) { return IntStream.generate(() -> nextInt(origin, bound)); }

@@ -40,7 +40,7 @@ public class Transactions extends Checks {
             read(consumer, 1).forEach(record -> print(record.offset() + " " + record.value()));
 
             old.beginTransaction();
-            fails(() -> old.sendOffsetsToTransaction(Map.of(), null));
+            fails(() -> old.sendOffsetsToTransaction(Map.of(), (ConsumerGroupMetadata) null));
             old.sendOffsetsToTransaction(Map.of(partition, new OffsetAndMetadata(3, Optional.of(0), "note")),
                 consumer.groupMetadata());
             old.commitTransaction();
