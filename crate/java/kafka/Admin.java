@@ -45,6 +45,8 @@ public interface Admin extends AutoCloseable {
         Map<TopicPartition, OffsetAndMetadata> offsets);
     default void close() { close(Duration.ofMillis(Long.MAX_VALUE)); }
     void close(Duration timeout);
+    @Removed("close(Duration.ofMillis($2.toMillis($1)))")
+    void close(long timeout, java.util.concurrent.TimeUnit unit);
 }
 
 public abstract class AdminClient implements Admin {
@@ -62,13 +64,13 @@ public class KafkaAdminClient extends AdminClient {
     KafkaAdminClient(Map<String, Object> configs) {
         if (configs.get("bootstrap.controllers") != null) Vm.unsupported("bootstrap.controllers");
         if (configs.get("bootstrap.servers") == null) {
-            throw new KafkaException("Failed to create new KafkaAdminClient",
+            throw ClientConfig.constructionFailed("admin",
                 new ConfigException("You must set either bootstrap.servers or bootstrap.controllers"));
         }
         ClientConfig config = new ClientConfig("admin", configs);
         String id = config.get("client.id");
         if (id == null || id.isEmpty()) config.setClientId("adminclient-" + ++created);
-        channel = config.open();
+        channel = config.open(AdminClientConfig.class);
         thread = new CallbackThread("kafka-admin-client-thread | " + config.get("client.id"), channel);
     }
 

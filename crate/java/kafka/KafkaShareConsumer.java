@@ -26,7 +26,7 @@ public interface ShareConsumer<K, V> extends Closeable {
     ConsumerRecords<K, V> poll(Duration timeout);
     void acknowledge(ConsumerRecord<K, V> record);
     void acknowledge(ConsumerRecord<K, V> record, AcknowledgeType type);
-    void acknowledge(String topic, int partition, long offset, AcknowledgeType type);
+    @Unsupported void acknowledge(String topic, int partition, long offset, AcknowledgeType type);
     Map<TopicIdPartition, Optional<KafkaException>> commitSync();
     Map<TopicIdPartition, Optional<KafkaException>> commitSync(Duration timeout);
     void commitAsync();
@@ -55,7 +55,7 @@ public class KafkaShareConsumer<K, V> implements ShareConsumer<K, V> {
         try {
             delegate.open(forKey, forValue);
         } catch (Throwable e) {
-            throw new KafkaException("Failed to construct Kafka share consumer", e);
+            throw ClientConfig.constructionFailed("share-consumer", e);
         }
         Call watch = delegate.channel.start(null, "watchCommits");
         watch.isWatch = true;
@@ -73,7 +73,7 @@ public class KafkaShareConsumer<K, V> implements ShareConsumer<K, V> {
         if (current != null) delegate.callbacks.add(() -> {
             try {
                 current.onComplete(Map.of(partition, Collections.unmodifiableSet(offsets)), failure);
-            } catch (Exception onlyLoggedByKafka) {}
+            } catch (Exception e) { ClientConfig.warn(current, e); }
         });
     }
 
@@ -97,10 +97,6 @@ public class KafkaShareConsumer<K, V> implements ShareConsumer<K, V> {
     public void acknowledge(ConsumerRecord<K, V> record) { acknowledge(record, AcknowledgeType.ACCEPT); }
     public void acknowledge(ConsumerRecord<K, V> record, AcknowledgeType type) {
         delegate.call("acknowledge", Wire.list(record.topic(), record.partition()), record.offset(), (int) type.id);
-    }
-    /** Only for a record that could not be deserialized, which stops the program here. */
-    public void acknowledge(String topic, int partition, long offset, AcknowledgeType type) {
-        Vm.unsupported("KafkaShareConsumer.acknowledge by offset");
     }
     public Map<TopicIdPartition, Optional<KafkaException>> commitSync() { return commitSync(null); }
     public Map<TopicIdPartition, Optional<KafkaException>> commitSync(Duration timeout) {

@@ -17,10 +17,8 @@ public final class StreamSupport {
         }
         return stream;
     }
-    public static <T> Stream<T> stream(Supplier<? extends Spliterator<T>> f, int characteristics, boolean parallel) {
-        steplog.Vm.unsupported("a stream from a supplier of a Spliterator");
-        return null;
-    }
+    @steplog.Unsupported
+    public static native <T> Stream<T> stream(Supplier<? extends Spliterator<T>> f, int flags, boolean parallel);
 }
 
 public final class Stream<T> implements AutoCloseable {
@@ -101,10 +99,6 @@ public final class Stream<T> implements AutoCloseable {
     public Stream<T> takeWhile(Predicate<? super T> p) {
         first.mayStop = true;
         return select((e, to) -> { if (!to.hasStopped && p.test(e)) to.emit(e); else to.hasStopped = true; });
-    }
-    public Stream<T> dropWhile(Predicate<? super T> p) {
-        boolean[] on = {false};
-        return filter(e -> on[0] = on[0] || !p.test(e));
     }
 
     public void forEach(Consumer<? super T> action) {

@@ -4,7 +4,7 @@ package java.util;
 
 import java.util.function.*;
 import java.util.stream.*;
-import steplog.Vm;
+import steplog.*;
 
 public final class Arrays {
     /** Below this length, Java sorts by binary insertion. Doing so too gives a comparator the same calls. */
@@ -25,11 +25,8 @@ public final class Arrays {
     public static boolean deepEquals(Object[] a, Object[] b) { return same(a, b); }
     public static <T> T[] copyOf(T[] a, int length) { return copyOfRange(a, 0, new Object[length].length); }
     public static <T> T[] copyOfRange(T[] a, int i, int j) { return copy(a, i, Vm.newArrayLike(a, span(i, j))); }
-    public static <T, U> T[] copyOf(U[] a, int n, Class<? extends T[]> type) { return copyOfRange(a, 0, n, type); }
-    public static <T, U> T[] copyOfRange(U[] a, int from, int to, Class<? extends T[]> type) {
-        Vm.unsupported("creating an array from a Class");
-        return null;
-    }
+    @Unsupported public static native <T, U> T[] copyOf(U[] a, int n, Class<? extends T[]> type);
+    @Unsupported public static native <T, U> T[] copyOfRange(U[] a, int from, int to, Class<? extends T[]> type);
     public static <T> void sort(T[] a, Comparator<? super T> c) { mergeSort(a, 0, a.length, c); }
     public static <T> void sort(T[] a, int i, int j, Comparator<? super T> c) { range(a, i, j); mergeSort(a, i, j, c); }
     public static void sort(Object[] a, int from, int to) { sort(a, from, to, null); }
@@ -221,14 +218,6 @@ public final class Arrays {
     /** A null comparator stands for the natural order. */
     static int order(Comparator<?> c, Object a, Object b) {
         return c == null ? ((Comparable<Object>) a).compareTo(b) : ((Comparator<Object>) c).compare(a, b);
-    }
-    static int bisect(int low, int end, IntUnaryOperator orderAt) {
-        for (int high = end - 1; low <= high; ) {
-            int middle = low + high >>> 1, order = orderAt.applyAsInt(middle);
-            if (order == 0) return middle;
-            if (order < 0) low = middle + 1; else high = middle - 1;
-        }
-        return -low - 1;
     }
     private static void sortBoxed(Object a, int from, int to, BiConsumer<Object, Integer> store) {
         Object[] boxes = new Object[range(a, from, to)];
