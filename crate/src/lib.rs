@@ -108,5 +108,11 @@ pub use std::collections as ordered;
 #[doc(hidden)]
 pub use web::codecs;
 
+// The Java library is embedded in native builds, and downloaded by the page.
+#[cfg(not(target_arch = "wasm32"))]
+use native::java_library;
+#[cfg(target_arch = "wasm32")]
+use web::java_library;
+
 #[doc(hidden)]
 pub use crate::compat::{small_crc32c, sorted};

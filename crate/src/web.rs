@@ -9,6 +9,8 @@ pub mod codecs;
 mod commands;
 mod error;
 mod files;
+mod java;
+pub(crate) mod java_library;
 mod panic;
 mod reader;
 mod recording;

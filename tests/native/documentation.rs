@@ -37,6 +37,13 @@ fn the_command_line_examples_run() {
 }
 
 #[test]
+fn the_list_of_java_classes_is_current() {
+    let table = String::from_utf8(Command::new(binary()).args(["java", "--classes"]).output().unwrap().stdout).unwrap();
+    assert!(table.contains("KafkaProducer"));
+    assert!(include_str!("../../docs/reference/java-classes.md").ends_with(&table), "replace its table with:\n{table}");
+}
+
+#[test]
 fn the_configuration_examples_run() {
     assert!(run_examples(include_str!("../../docs/run/configuration.md")) >= 4);
 }

@@ -171,7 +171,7 @@ fn a_limit_stops_the_run_and_is_named() {
     ] {
         let program = files.main("A", body);
         let (code, _, stderr) = run(&[&program]);
-        assert!(code == 1 && stderr.starts_with(&format!("steplog: {program}{why}")), "{code}: {stderr}");
+        assert!(code == 1 && stderr.starts_with(&format!("steplog: A.java{why}")), "{code}: {stderr}");
     }
 }
 
@@ -230,6 +230,21 @@ fn programs_run_on_real_brokers() {
     let endless = files.main("A", "Thread.sleep(Long.MAX_VALUE);");
     let notice = "steplog: stopped A.java with Ctrl-C after 0.1 s\n";
     assert_eq!(run(&[&endless, "--real", "--until", "100ms"]), ended(0, "", notice));
+}
+
+#[test]
+fn an_experiment_with_java_runs_for_real_and_leaves_existing_topics_alone() {
+    let files = Files::new();
+    let text = r#"topic = [{ name = "orders" }]
+        client = [{ name = "p", kind = "producer", java = 'producer.send(new ProducerRecord<>("orders", "v"));' }]
+        fact = [{ is = "count(ok) == 1" }]"#;
+    let file = files.write("mine.toml", text);
+    assert_eq!(run(&[&file, "--real"]).0, 0);
+    let broker = Broker::start(&["--memory", "--set", "group.initial.rebalance.delay.ms=0"]);
+    let (code, stdout, stderr) = run(&[&file, "--bootstrap", &broker.address]);
+    assert!(code == 0 && stderr.contains(r#"--delete --topic "orders""#), "{stdout}{stderr}");
+    let (code, _, stderr) = run(&[&file, "--bootstrap", &broker.address]);
+    assert!(code == 3 && stderr.contains("already has orders"), "{stderr}");
 }
 
 #[test]

@@ -12,6 +12,7 @@ mod experiments_run;
 mod findings;
 mod frame_faults;
 mod java;
+mod java_clients;
 mod late_requests;
 mod lesson_files;
 mod partition_errors;

@@ -52,5 +52,6 @@ run-java-no-main = there is no `public static void main(String[] args)` in { $pa
 run-java-broker-count = expected a number from 1 to { $max }
 run-java-too-few-brokers = each replica of `{ $name }` needs its own broker: use --brokers { $replicas }
 run-java-stopped-virtual = stopped { $names } with Ctrl-C after { $time } of virtual time. Use --until to choose another time.
+run-java-too-many-events = stopped after { $time } of virtual time and { $millions } million events. Does a loop send without a pause? To continue, choose a time with --until
 run-java-stopped = stopped { $names } with Ctrl-C after { $time }
 run-java-hooks-unfinished = killed { $name }, because its shutdown hooks had not finished { $time } after Ctrl-C

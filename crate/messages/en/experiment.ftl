@@ -178,3 +178,10 @@ file-too-many-commands = at most { $max } commands are suggested: remove one
 file-invalid-console-path = `{ $path }` cannot name a file: use letters, digits, `.`, `_`, `-` and `/`
 file-console-file-too-large = a file of the console can have at most { $max } KiB
 file-too-many-console-files = the console can have at most { $max } files
+file-needs-java = `{ $key }` is for a client whose program is `java`
+file-java-and-program = a client has either a `program` or `java`: remove one
+file-java-stops-early = `stop_at` must be after `start_at`
+file-java-kind = this program creates no { $kind }: write `kind = "{ $found }"`
+file-java-no-main = there is nothing to run: add statements, or a `public static void main(String[] args)`
+file-java-ignores-config = `{ $key }` would have no effect: a Java client's `config` is in the supplied `props`, `producer` and `consumer`, and this program uses none of them
+file-java-no-library = the Java class library has not been loaded

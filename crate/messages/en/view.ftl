@@ -82,3 +82,14 @@ report-needs-drain = it needs the log's records; add a consumer whose program ca
 report-no-sends = no send was measured
 report-did-not-happen = it uses something that did not happen, such as the first of an empty list
 replay-diverged = the replay of branch { $branch } differs from its first run before event { $event }
+idle-no-topic = No topic matches its subscription yet. Run a producer.
+idle-no-records = There are no records in { $topics } yet. Run a producer, or check the topic's name.
+idle-joining = It is waiting for the group `{ $group }` to assign partitions. After a member has crashed, that takes until its session times out.
+idle-no-partition = The group `{ $group }` has given it no partition. Each partition has one reader in a group, so add partitions or use another `group.id`.
+idle-paused = All its partitions are paused. Call `resume`.
+idle-open-transaction = A transaction is still open, and with `isolation.level=read_committed` it reads no further until that ends.
+idle-empty-partitions = Its partitions have no records. The topic's records are in other partitions.
+idle-latest = It started after the existing records, because `auto.offset.reset` is `latest`. Send new records, or set that to `earliest` and use a new `group.id`.
+idle-committed = The group `{ $group }` has already committed the end of each partition. Send new records, or use a new `group.id` to read them again.
+idle-at-end = Its position is at the end of each partition. Send new records, or call `seekToBeginning`.
+idle-share-start = The share group `{ $group }` starts after the existing records: it has acknowledged them, or its `share.auto.offset.reset` is `latest`. Send new records.

@@ -178,3 +178,10 @@ file-too-many-commands = 最多可以推荐 { $max } 条命令：请删除一个
 file-invalid-console-path = `{ $path }` 不能用作文件名：请使用字母、数字、`.`、`_`、`-` 和 `/`
 file-console-file-too-large = 终端的单个文件不能超过 { $max } KiB
 file-too-many-console-files = 终端最多有 { $max } 个文件
+file-needs-java = `{ $key }` 只用于以 `java` 编写程序的客户端
+file-java-and-program = 一个客户端只能有 `program` 或 `java` 之一：请删除其中一个
+file-java-stops-early = `stop_at` 必须晚于 `start_at`
+file-java-kind = 这个程序没有创建 { $kind }：请写 `kind = "{ $found }"`
+file-java-no-main = 没有可以运行的内容：请添加语句，或 `public static void main(String[] args)`
+file-java-ignores-config = `{ $key }` 不会生效：Java 客户端的 `config` 只写入自动提供的 `props`、`producer` 和 `consumer`，而这个程序没有用到它们
+file-java-no-library = Java 类库尚未加载

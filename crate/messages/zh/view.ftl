@@ -79,3 +79,14 @@ report-needs-drain = 它需要日志中的消息；请添加一个消费者，�
 report-no-sends = 没有统计到任何发送
 report-did-not-happen = 它用到了不存在的结果，例如空列表的第一项
 replay-diverged = 分支 { $branch } 的重放在事件 { $event } 之前与首次运行不一致
+idle-no-topic = 还没有 topic 与它的订阅匹配。请先运行生产者。
+idle-no-records = { $topics } 中还没有消息。请先运行生产者，或检查 topic 名称。
+idle-joining = 正在等待消费组 `{ $group }` 分配分区。如果有成员宕机，要等到它的会话超时。
+idle-no-partition = 消费组 `{ $group }` 没有给它分配分区。组内每个分区只有一个消费者，请增加分区，或换一个 `group.id`。
+idle-paused = 它的分区都已暂停。请调用 `resume`。
+idle-open-transaction = 有事务尚未结束。`isolation.level=read_committed` 时，要等事务结束才能继续读取。
+idle-empty-partitions = 分配给它的分区中没有消息。这个 topic 的消息在其他分区中。
+idle-latest = `auto.offset.reset` 是 `latest`，所以它从已有消息之后开始读取。请发送新消息，或把它改为 `earliest` 并换一个 `group.id`。
+idle-committed = 消费组 `{ $group }` 提交的位移已在各分区末尾。请发送新消息，或换一个 `group.id` 重新读取。
+idle-at-end = 它的消费位置已在各分区末尾。请发送新消息，或调用 `seekToBeginning`。
+idle-share-start = 共享组 `{ $group }` 从已有消息之后开始：这些消息已被确认，或 `share.auto.offset.reset` 是 `latest`。请发送新消息。

@@ -34,7 +34,7 @@ use crate::node::Reply;
 use crate::node::{At, Command, Effect, Input, Instant, Node, Rng};
 use crate::ordered::BTreeMap;
 
-pub(crate) use self::consumer::decode_assignment;
+pub(crate) use self::consumer::{ConsumerState, decode_assignment};
 pub use self::plugins::{
     Console, ConsumerInterceptor, ConsumerPlugins, Partitioner, Partitions, ProducerInterceptor, ProducerPlugins,
 };
@@ -112,6 +112,11 @@ impl Client {
     pub fn raw(name: &str, config: AdminConfig) -> Client {
         let client_id = client_id(name, &config.connection.client_id);
         Client { kind: Kind::Raw(Box::new(Raw::new(client_id, config))) }
+    }
+
+    /// `None` for any other kind of client.
+    pub(crate) fn consumer_state(&self) -> Option<ConsumerState> {
+        if let Kind::Consumer(consumer) = &self.kind { Some(consumer.state()) } else { None }
     }
 
     /// Applies new configs ([`Command::Configure`]). Pending work, connections and metadata are kept.

@@ -160,10 +160,16 @@ impl Experiment {
         brokers.join(",")
     }
 
+    /// The clients as their processes are before the run.
+    pub(crate) fn initial_clients(&self) -> impl Iterator<Item = super::Client> {
+        let is_java = |client: &super::Client| self.java_program(&client.name).is_some();
+        self.clients.iter().map(move |client| if is_java(client) { client.placeholder() } else { client.clone() })
+    }
+
     /// Validates the configuration of every node and client.
     pub(crate) fn validate_configs(&self) -> Result<(), InvalidConfig> {
         self.cluster.nodes.iter().try_for_each(|node| self.simulated_server(node).map(drop))?;
-        self.clients.iter().try_for_each(|client| self.simulated_client_config(client).map(drop))
+        self.initial_clients().try_for_each(|client| self.simulated_client_config(&client).map(drop))
     }
 
     pub(super) fn simulated_server_config(
@@ -185,6 +191,13 @@ impl Experiment {
     pub(crate) fn simulated_client_config(&self, client: &super::Client) -> Result<ClientConfig, InvalidConfig> {
         ClientConfig::read(self, client, &self.simulated_bootstrap())
             .map_err(|error| InvalidConfig::of_client(client, &error))
+    }
+}
+
+impl super::Client {
+    /// Takes the place of a Java program's client, until the program creates that with settings of its own.
+    pub(crate) fn placeholder(&self) -> super::Client {
+        super::Client { name: self.name.clone(), kind: ClientKind::Raw, config: BTreeMap::new() }
     }
 }
 

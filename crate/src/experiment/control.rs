@@ -4,6 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::java::Source;
 use crate::message::{Argument, Message};
 use crate::ordered::BTreeMap;
 
@@ -114,6 +115,12 @@ pub enum Control {
     /// Stops the programs before their next call, and cancels the faults that have not begun or ended. The cluster
     /// then keeps its state while commands query it.
     StopScenario,
+    /// Starts a Java program. It replaces the one of that name, which is killed. The first file is the program, and the
+    /// others have classes that it uses.
+    RunJava {
+        name: String,
+        files: Vec<Source>,
+    },
 }
 
 /// Whose configuration a setting changes.
@@ -166,7 +173,7 @@ macro_rules! words {
 words! {
     ClientCommand {
         Crash = "crash",
-        /// A consumer first finishes the records of its last poll.
+        /// A consumer first finishes the records of its last poll. A Java program gets Ctrl-C.
         Close = "close",
         /// Runs the program again from its first line, unless it is a producer's and has finished.
         Restart = "restart",

@@ -18,7 +18,7 @@ mod config;
 mod control;
 pub(crate) mod copy;
 mod fault;
-mod java;
+pub(crate) mod java;
 mod lesson;
 pub(crate) mod reader;
 mod report;
@@ -57,6 +57,8 @@ pub use self::{
 // The public paths of the private modules around an experiment.
 #[doc(hidden)]
 pub use crate::console::{EditedFile, TerminalLine, TerminalLineKind, TerminalView};
+#[doc(hidden)]
+pub use crate::java::{Location as JavaLocation, Source as JavaSource};
 #[doc(hidden)]
 pub use crate::lab::{Action, Member, Setting, TopicSummary};
 #[doc(inline)]

@@ -52,8 +52,16 @@ impl Experiment {
         let clients = self.clients.iter().map(|client| &client.config);
         let values = nodes.chain(topics).chain(clients).flat_map(BTreeMap::values);
         let lines = self.programs.iter().flat_map(|program| &program.lines);
+        let mut files = self.programs.iter().filter_map(Program::java_source).flat_map(|java| &java.files);
         values.chain(lines).any(|text| Codec::ALL.iter().any(|codec| text.contains(codec.name())))
+            || files.any(|file| may_name_codec(&file.text) || may_name_codec(&file.setup))
     }
+}
+
+/// For a command line or Java, where an option or a constant can stand for a codec.
+pub(crate) fn may_name_codec(text: &str) -> bool {
+    let text = text.to_ascii_lowercase();
+    text.contains("compression") || Codec::ALL.iter().any(|codec| text.contains(codec.name()))
 }
 
 /// The nodes, topics and APIs that the page shows by default.

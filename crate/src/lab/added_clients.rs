@@ -1,8 +1,11 @@
-//! The settings and programs of the consumers that the reader adds.
+//! The settings and programs of the clients that the reader adds.
 
 use crate::config::GROUP_KEYS;
 use crate::console::Check;
+use crate::experiment::java::{executable, kind_of};
 use crate::experiment::{Acknowledgement, Client, ClientKind};
+use crate::java::{CompileError, Source};
+use crate::message::Message;
 use crate::ordered::BTreeMap;
 use crate::script::Names;
 use crate::script::program::Program;
@@ -14,6 +17,17 @@ impl Client {
         let mut config = config.clone();
         config.insert("group.id".to_owned(), group.to_owned());
         Client { name: name.to_owned(), kind: ClientKind::Consumer, config }
+    }
+
+    /// The error has the program's compile errors.
+    pub(super) fn for_java(name: &str, files: &[Source], config: &BTreeMap<String, String>) -> Check<Client> {
+        let code = executable(files, config).map_err(|errors| {
+            let locate = |CompileError { source, line, message, .. }| {
+                Message::verbatim(format!("{}:{line}", files[source].name)).with_detail(&message)
+            };
+            Message::joined(errors.into_iter().map(locate).collect(), "\n")
+        })?;
+        Ok(Client { name: name.to_owned(), kind: kind_of(&code), config: config.clone() })
     }
 
     /// The client, and the settings that belong to its group.

@@ -6,6 +6,7 @@ use crate::config::{BROKER_KEYS, BrokerConfigs, ConfigError, check_broker_change
 use crate::console::{Check, Console};
 use crate::controller::check_topic_name;
 use crate::experiment::{ADMIN, Acknowledgement, Client, ClientKind, Control, ServerNode, Target, TransactionControl};
+use crate::java::Source;
 use crate::message::{Argument, Message, message};
 use crate::ordered::BTreeMap;
 
@@ -17,6 +18,8 @@ const PARTITIONS_MAX: i64 = 200;
 const RECORDS_PER_SECOND_MAX: u64 = 1_000;
 /// Of a key, a value or a command line.
 const TEXT_BYTES_MAX: usize = 10_000;
+/// Of the files of one program together. A link holds them.
+const JAVA_BYTES_MAX: usize = 100_000;
 const NAME_CHARS_MAX: usize = 64;
 /// Of the keys of one configuration, and of the topics of one subscription.
 const ENTRIES_MAX: usize = 50;
@@ -171,6 +174,7 @@ impl<'a> Checks<'a> {
                 check_key_and_value(key, value)?;
                 self.check_setting(target, key, value)
             }
+            Control::RunJava { name, files } => self.check_java(name, files),
             Control::Console { terminal, line } => check_line(console, *terminal, line),
             Control::Signal { terminal, .. } => check_line(console, *terminal, ""),
         }
@@ -253,11 +257,25 @@ impl<'a> Checks<'a> {
         self.scenario.experiment().simulated_client_config(client).map(|_| ()).map_err(|error| error.why)
     }
 
+    fn check_java(&self, name: &str, files: &[Source]) -> Check {
+        ensure(!self.scenario.is_hosted, || message!("control-hosted-java"))?;
+        let bytes: usize = files.iter().map(|file| file.name.len() + file.text.len() + file.setup.len()).sum();
+        ensure((1..=ENTRIES_MAX).contains(&files.len()) && bytes <= JAVA_BYTES_MAX, || {
+            message!("control-java-limit", files = ENTRIES_MAX, max = JAVA_BYTES_MAX)
+        })?;
+        let experiment = self.scenario.experiment();
+        match experiment.java_program(name).and(experiment.client(name)) {
+            Some(client) => Client::for_java(name, files, &client.config).map(drop),
+            None => self.check_new_client(&Client::for_java(name, files, &BTreeMap::new())?.placeholder()),
+        }
+    }
+
     /// The name of a producer that is open.
     fn open_producer(&self, client: usize) -> Check<&str> {
         let Client { name, kind, .. } =
             self.scenario.experiment().clients.get(client).ok_or_else(|| message!("control-unknown-client"))?;
         ensure(*kind == ClientKind::Producer, || message!("control-not-producer", name))?;
+        self.scenario.check_not_java(name)?;
         ensure(self.scenario.programs.is_open(client), || message!("control-restart-first", name))?;
         Ok(name)
     }

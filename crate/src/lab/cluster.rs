@@ -42,8 +42,8 @@ impl Cluster {
             world.fault(Instant::ZERO, Fault::Start { process, boot: Duration::ZERO }, None);
         }
         let mut clients = Vec::new();
-        for client in &experiment.clients {
-            clients.push(world.add(ProcessSpec::named(&client.name), Member::for_client(experiment, client)?));
+        for client in experiment.initial_clients() {
+            clients.push(world.add(ProcessSpec::named(&client.name), Member::for_client(experiment, &client)?));
         }
         Ok(Cluster { world, servers, clients, isolated: BTreeSet::new(), reconfigured_nodes: BTreeSet::new() })
     }

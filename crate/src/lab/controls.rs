@@ -10,10 +10,11 @@ use super::cluster::Cluster;
 use super::scenario::{Scenario, Setting};
 use crate::console::{Check, Console};
 use crate::experiment::{ADMIN, Acknowledgement, CONTROL_TOKEN, Client, ClientKind, Control, Stream, Target};
+use crate::java::Source;
 use crate::node::{AdminCommand, Command, ConfigResource, Duration, EventId, Instant, NewTopic, ProducerRecord};
 use crate::ordered::BTreeMap;
 use crate::runner::Order;
-use crate::script::program::Program;
+use crate::script::program::{JavaProgram, Program};
 
 impl Target {
     pub(crate) fn includes_node(&self, node: i32) -> bool {
@@ -106,7 +107,8 @@ impl Execution<'_> {
             }
             Control::Acknowledge { client, acknowledgement } => self.set_acknowledgement(&client, acknowledgement)?,
             Control::Client { name, command } => {
-                self.scenario.programs.command_client(self.scenario.client_named(&name)?, action, command, self.orders);
+                let (now, client) = (self.scenario.cluster.world.now(), self.scenario.client_named(&name)?);
+                self.scenario.programs.command_client(now, client, action, command, self.orders);
             }
             Control::Send { client, topic, key, value, partition } => {
                 self.focus_on(&topic);
@@ -133,6 +135,7 @@ impl Execution<'_> {
             Control::Configure { target, key, value } => self.configure(target, key, value)?,
             Control::Console { terminal, line } => self.console.enter_line(self.scenario, terminal, line, self.event),
             Control::Signal { terminal, signal } => self.console.signal(self.scenario, terminal, signal, self.event),
+            Control::RunJava { name, files } => self.run_java(name, files)?,
             // `Lab::act` has done it.
             Control::StopScenario => {}
         }
@@ -150,11 +153,24 @@ impl Execution<'_> {
     // --- clients ---
 
     fn add_client(&mut self, client: Client, program: Option<Program>) -> Check {
-        self.scenario.cluster.add_client(self.scenario.programs.experiment(), &client, self.event)?;
+        let placeholder = program.as_ref().and_then(Program::java_source).map(|_| client.placeholder());
+        let initial = placeholder.as_ref().unwrap_or(&client);
+        self.scenario.cluster.add_client(self.scenario.programs.experiment(), initial, self.event)?;
         let experiment = self.scenario.programs.experiment_mut();
         experiment.clients.push(client);
         experiment.programs.extend(program);
         self.scenario.programs.start_new_client(self.action, self.orders);
+        Ok(())
+    }
+
+    fn run_java(&mut self, name: String, files: Vec<Source>) -> Check {
+        let program = JavaProgram::new(files.clone()).into_program(&name);
+        let Ok(index) = self.scenario.client_named(&name) else {
+            return self.add_client(Client::for_java(&name, &files, &BTreeMap::new())?, Some(program));
+        };
+        let experiment = self.scenario.programs.experiment_mut();
+        experiment.programs.iter_mut().filter(|old| old.client == name).for_each(|old| *old = program.clone());
+        self.scenario.programs.start_replacement(index, self.action, self.orders);
         Ok(())
     }
 

@@ -35,8 +35,9 @@ pub(super) struct Driver {
     wakes: BTreeSet<Instant>,
     /// The `Restart` call of each client that is starting.
     restarting: BTreeMap<usize, CallId>,
-    /// Whether the calls of program lines and the experiment's faults are dropped.
-    is_stopped: bool,
+    /// Once the scenario is stopped: how many clients it had. The calls of their programs' lines are dropped, and so are the
+    /// experiment's faults.
+    stopped_clients: Option<usize>,
 }
 
 impl Driver {
@@ -63,12 +64,12 @@ impl Driver {
             awaiting_line: VecDeque::new(),
             wakes: BTreeSet::new(),
             restarting: BTreeMap::new(),
-            is_stopped: false,
+            stopped_clients: None,
         }
     }
 
     pub fn stop_scenario(&mut self, scenario: &mut Scenario) {
-        self.is_stopped = true;
+        self.stopped_clients = Some(scenario.cluster.clients().len());
         self.awaiting_line.clear();
         scenario.cluster.world.cancel_faults();
     }
@@ -142,12 +143,14 @@ impl Driver {
         }
         if let Phase::Servers(missing) = self.phase {
             self.phase = Phase::Servers(missing - 1);
-            if missing == 1 && scenario.cluster.clients().is_empty() {
+            let clients = scenario.cluster.clients().iter().enumerate();
+            let clients = clients.filter(|(client, _)| !scenario.programs.is_started_by_program(*client));
+            let clients: Vec<ProcessId> = clients.map(|(_, process)| *process).collect();
+            if missing == 1 && clients.is_empty() {
                 self.phase = Phase::WarmUp;
                 scenario.programs.warm_up(&mut Vec::new());
             } else if missing == 1 {
-                self.phase = Phase::Clients(scenario.cluster.clients().len());
-                let clients = scenario.cluster.clients().to_vec();
+                self.phase = Phase::Clients(clients.len());
                 for process in clients {
                     let start = Fault::Start { process, boot: Duration::ZERO };
                     scenario.cluster.world.fault(at, start, Some(event.into()));
@@ -186,7 +189,7 @@ impl Driver {
         cause: Option<EventId>,
         steps: impl FnOnce(&mut Programs, ProcessIds<'_>) -> Vec<FaultStep>,
     ) {
-        if self.is_stopped {
+        if self.stopped_clients.is_some() {
             return;
         }
         let ids = scenario.cluster.process_ids();
@@ -228,14 +231,11 @@ impl Driver {
     fn submit(&mut self, scenario: &mut Scenario, orders: Vec<Order>, event: EventId) {
         scenario.add_created_clients(event);
         for order in orders {
+            let owner = scenario.programs.owner_of(order.client);
             match order.line {
-                Some(_) if self.is_stopped => {}
+                Some(_) if self.stopped_clients.is_some_and(|count| owner < count) => {}
                 Some(line) => {
-                    scenario.cluster.world.program_line(
-                        scenario.programs.owner_of(order.client) as u32,
-                        line,
-                        Some(event.into()),
-                    );
+                    scenario.cluster.world.program_line(owner as u32, line, Some(event.into()));
                     self.awaiting_line.push_back(order);
                 }
                 None => self.deliver(scenario, order, event),

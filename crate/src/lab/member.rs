@@ -56,6 +56,10 @@ impl Member {
         if let Member::Server(server) = self { Some(server) } else { None }
     }
 
+    pub(super) fn as_client(&self) -> Option<&Client> {
+        if let Member::Client(process) = self { Some(&process.client) } else { None }
+    }
+
     pub(super) fn terminal(process: console::Process) -> Member {
         Member::Tool(Box::new(ToolProcess(Undeclared::Terminal(Box::new(process)))))
     }

@@ -29,6 +29,7 @@ use self::controls::Controls;
 use self::driver::Driver;
 use self::hosted::HostInputs;
 use self::scenario::Scenario;
+use crate::client::ConsumerState;
 use crate::console::{Check, Console, Reassignments, TerminalView};
 use crate::experiment::{
     Acknowledgement, BadConfig, CONTROL_TOKEN, Client, Control, ControlError, Experiment, InvalidConfig, NodeCommand,
@@ -41,8 +42,10 @@ use crate::message::{Message, message};
 use crate::metadata::MetadataImage;
 use crate::node::{CallId, Duration, Instant};
 use crate::ordered::BTreeMap;
-use crate::runner::Programs;
-use crate::sim::{self, Change, LinkSpec, ProcessId, ProcessSpec, Replayable, Stepped, Trace, World, WorldSetup};
+use crate::runner::{JavaSetup, Programs};
+use crate::sim::{
+    self, Change, EPOCH_MS, LinkSpec, ProcessId, ProcessSpec, Replayable, Stepped, Trace, World, WorldSetup,
+};
 
 /// The default time limit of a run.
 pub(crate) const RUN_MAX: Duration = Duration::from_ms(600_000);
@@ -92,12 +95,12 @@ impl Lab {
 
     /// As [`Lab::new`], with an error in each language.
     pub(crate) fn create(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<Lab, InvalidConfig> {
-        Lab::for_programs(Programs::new(experiment), seed)
+        let seed = seed.unwrap_or(experiment.seed);
+        let setup = JavaSetup { seed, epoch_ms: EPOCH_MS, stops_at_lines: true, is_command: false };
+        Lab::for_programs(Programs::new(experiment).with_java_setup(setup), seed)
     }
 
-    /// As [`Lab::create`], for programs that are not all in their experiment.
-    pub(crate) fn for_programs(programs: Programs, seed: Option<u64>) -> Result<Lab, InvalidConfig> {
-        let seed = seed.unwrap_or(programs.experiment().seed);
+    pub(crate) fn for_programs(programs: Programs, seed: u64) -> Result<Lab, InvalidConfig> {
         let links = &programs.experiment().links;
         let link = LinkSpec {
             delay: links.delay,
@@ -183,6 +186,11 @@ impl Lab {
         self.scenario.config_of(client)
     }
 
+    /// `None` unless the client is a consumer.
+    pub(crate) fn consumer_state(&self, client: usize) -> Option<ConsumerState> {
+        self.world().machine(*self.clients().get(client)?)?.as_client()?.consumer_state()
+    }
+
     pub fn is_isolated(&self, node: i32) -> bool {
         self.scenario.cluster.is_isolated(node)
     }
@@ -226,6 +234,7 @@ impl Lab {
     /// As [`Lab::step_until`], with the event's results.
     pub(crate) fn next_event(&mut self, limit: Instant, trace: &mut dyn Trace) -> Option<Stepped> {
         let stepped = self.host.step_world(&mut self.scenario, &mut self.controls, limit, trace)?;
+        self.scenario.programs.clear_notes();
         self.console.follow(&mut self.scenario, &stepped);
         if self.is_hosted() {
             self.host.follow_gateways(&mut self.scenario.cluster, &stepped);

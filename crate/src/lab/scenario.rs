@@ -134,6 +134,12 @@ impl Scenario {
         index.ok_or_else(|| message!("no-such-client", name).suggesting(name, names().filter(|known| *known != ADMIN)))
     }
 
+    /// Only its program may configure and call a Java program's client.
+    pub fn check_not_java(&self, name: &str) -> Check {
+        let is_java = self.client_named(name).is_ok_and(|client| self.programs.is_started_by_program(client));
+        if is_java { Err(message!("control-java-client", name)) } else { Ok(()) }
+    }
+
     /// `None` unless the client runs the program of an added share consumer.
     pub fn acknowledgement_of(&self, name: &str) -> Option<Acknowledgement> {
         self.experiment().client(name).filter(|client| client.kind == ClientKind::ShareConsumer)?;
@@ -171,6 +177,7 @@ impl Scenario {
     /// The setting's client, and its configuration with the setting applied.
     pub fn config_with(&self, setting: &Setting) -> Result<(ProcessId, BTreeMap<String, String>), InvalidConfig> {
         let bad = |why| InvalidConfig::new(&setting.client, why);
+        self.check_not_java(&setting.client).map_err(bad)?;
         let clients = self.experiment().clients.iter().zip(self.cluster.clients());
         let (client, process) = clients
             .into_iter()

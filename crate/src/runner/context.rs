@@ -1,13 +1,14 @@
 //! What a program can do while it runs: give orders to its clients, and record measures.
 
 use super::database::Database;
-use super::process::{Overrides, Process, ProcessExit, Processes};
-use super::recorder::Recorder;
+use super::process::{Overrides, Process, Processes};
+use super::recorder::{ProgramNote, Recorder};
 use super::workers::WorkerPool;
 use super::{Order, client_name};
-use crate::experiment::{Client, Experiment};
+use crate::experiment::{Client, ClientKind, Experiment};
 use crate::message::Message;
 use crate::node::{CallId, Command, ConsumerRecord, Duration, Exception, Instant};
+use crate::ordered::BTreeMap;
 use crate::script::suffix::{ID_KEYS, Suffix};
 
 /// One program's access to the run, at one instant.
@@ -72,10 +73,16 @@ impl<'a> Context<'a> {
         if is_for_producer { self.processes.producer_of(self.client) } else { self.client }
     }
 
-    /// Starts another client in the program's process, and returns its index. It accepts orders at once.
-    pub fn create_client(&mut self, client: Client) -> Result<usize, Message> {
-        self.experiment.simulated_client_config(&client).map_err(|error| error.why)?;
-        Ok(self.processes.create(self.client, client, self.out))
+    /// Starts a client in the program's process, and returns its index. It accepts orders at once.
+    pub fn create_client(&mut self, kind: ClientKind, config: BTreeMap<String, String>) -> Result<usize, Message> {
+        let own = format!("{}/{}", self.client().name, kind.name());
+        let is_free = |name: &String| self.experiment.client(name).is_none() && !self.processes.will_declare(name);
+        let name = std::iter::once(own.clone()).chain((2..).map(|number| format!("{own}-{number}"))).find(is_free);
+        let declaration = Client { name: name.unwrap_or_default(), kind, config: config.clone() };
+        self.experiment.simulated_client_config(&declaration).map_err(|error| error.why)?;
+        let client = self.processes.create(self.client, declaration, self.out);
+        self.note(ProgramNote::Created { client, config });
+        Ok(client)
     }
 
     /// How many clients all programs have created.
@@ -121,13 +128,6 @@ impl<'a> Context<'a> {
         self.recorder.program_ended(self.now, client_name(self.experiment, self.client));
     }
 
-    /// Ends the program, and kills its clients.
-    pub fn exit_process(&mut self, exit: ProcessExit) {
-        self.kill();
-        self.processes[self.client].exit = Some(exit);
-        self.exit();
-    }
-
     /// Ends the program at its current line, and fails the run.
     pub fn fail(&mut self, what: Message) {
         let process = &mut self.processes[self.client];
@@ -139,6 +139,10 @@ impl<'a> Context<'a> {
 
     pub fn print(&mut self, text: String) {
         self.recorder.print(self.now, text);
+    }
+
+    pub fn note(&mut self, note: ProgramNote) {
+        self.recorder.notes.push((self.client, note));
     }
 
     pub fn database(&mut self) -> Database<'_> {

@@ -27,7 +27,13 @@ impl Programs {
     }
 
     pub(crate) fn client_commands(&self, client: usize) -> Vec<ClientCommand> {
+        let owner = self.owner_of(client);
         match self.direct(client) {
+            _ if let Some(java) = self.java(owner) => match self.processes[owner].is_running() {
+                true if java.is_interrupted() => vec![ClientCommand::Crash, ClientCommand::Restart],
+                true => ClientCommand::ALL.to_vec(),
+                false => vec![ClientCommand::Restart],
+            },
             _ if self.is_open(client) => ClientCommand::ALL.to_vec(),
             Some(direct) if !self.is_down(client) && !direct.is_closed() => {
                 vec![ClientCommand::Crash, ClientCommand::Restart]
@@ -88,6 +94,13 @@ impl Programs {
         self.start(index, action, out);
     }
 
+    /// Ends a Java program, and starts the one that has replaced it in the experiment.
+    pub(crate) fn start_replacement(&mut self, client: usize, action: usize, out: &mut Vec<Order>) {
+        self.kill(client, out);
+        self.load_java(client);
+        self.start(client, action, out);
+    }
+
     /// Keeps a program in its loop after the loop's last statement was added or removed.
     pub(crate) fn program_replaced(&mut self, client: usize) {
         if let Some(program) = &mut self.programs[client] {
@@ -123,6 +136,7 @@ impl Programs {
     /// A producer named by `use` is in the same process as its consumer, so a command affects both.
     pub(crate) fn command_client(
         &mut self,
+        now: Instant,
         client: usize,
         action: usize,
         command: ClientCommand,
@@ -130,6 +144,9 @@ impl Programs {
     ) {
         let owner = self.owner_of(client);
         match command {
+            ClientCommand::Close if self.java(owner).is_some() => {
+                self.enter(now, owner, out).into_iter().for_each(|(program, mut cx)| program.interrupt(&mut cx));
+            }
             ClientCommand::Close => self.processes[owner].direct.request_close(action),
             ClientCommand::Crash => self.kill(owner, out),
             ClientCommand::Restart => {
@@ -156,6 +173,10 @@ impl Programs {
     }
 
     fn start(&mut self, owner: usize, action: usize, out: &mut Vec<Order>) {
+        if self.java(owner).is_some() {
+            self.processes.revive(owner);
+            return self.processes[owner].begin(true);
+        }
         let client = &self.experiment.clients[owner];
         let reruns = client.kind.is_consumer() || !self.measures().ended.contains_key(&client.name);
         self.processes.start(owner, out);

@@ -77,6 +77,8 @@ struct ProcessStatus {
     /// The `Restart` call, until the client has booted.
     starting: Option<CallId>,
     is_closed: bool,
+    /// The `Close` call, until it has returned.
+    closing: Option<CallId>,
     has_initialized_transactions: bool,
     is_in_transaction: bool,
 }
@@ -106,6 +108,9 @@ impl DirectControl {
                 self.sends.clear();
             }
             Command::Restart => self.process.starting = Some(call),
+            Command::Close { .. } => {
+                self.process = ProcessStatus { closing: Some(call), ..self.process.after(command) }
+            }
             command => self.process = self.process.after(command),
         }
     }
@@ -143,6 +148,10 @@ impl DirectControl {
 
     pub fn is_closed(&self) -> bool {
         self.process.is_closed
+    }
+
+    pub fn has_finished_closing(&self) -> bool {
+        self.process.is_closed && self.process.closing.is_none()
     }
 
     // --- transactions ---
@@ -242,6 +251,7 @@ impl DirectControl {
             Reply::Failed(exception) | Reply::Threw(exception) => Some(exception),
             _ => None,
         };
+        self.process.closing.take_if(|closing| *closing == call);
         let mut action = if matches!(reply, Reply::Returned) { None } else { self.sends.remove(&call) };
         if self.current.take_if(|current| *current == call).is_some()
             && let Some((of, command)) = self.queue.pop_front()

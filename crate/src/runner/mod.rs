@@ -33,14 +33,12 @@ pub use self::database::DatabaseWrite;
 use self::direct::Actions;
 use self::faults::{FaultSchedule, RunState};
 pub(crate) use self::faults::{FaultStep, FaultStepKind, ProcessIds};
-#[cfg(not(target_arch = "wasm32"))]
-pub(crate) use self::java::customs;
-pub(crate) use self::java::{HOOKS_MAX, JavaProgram, JavaSetup};
+pub(crate) use self::java::{Ending, HOOKS_MAX, Java, JavaSetup};
 use self::limits::{ITEM_BYTES, Limits, Usage};
-pub(crate) use self::process::ProcessExit;
 use self::process::{Process, Processes};
 pub use self::processed::ProcessedRecord;
 use self::program::{Outline, Position, Program};
+pub(crate) use self::recorder::ProgramNote;
 use self::recorder::Recorder;
 use self::warm_up::WarmUp;
 use crate::experiment::{Client, Experiment, FaultTransition, Party};
@@ -85,6 +83,7 @@ pub struct Programs {
     faults: FaultSchedule,
     limits: Limits,
     actions: Actions,
+    java_setup: JavaSetup,
 }
 
 impl Programs {
@@ -99,6 +98,7 @@ impl Programs {
             faults: FaultSchedule::default(),
             limits: Limits::default(),
             actions: Actions::default(),
+            java_setup: JavaSetup { seed: experiment.seed, ..JavaSetup::default() },
         };
         experiment.clients.iter().for_each(|client| programs.load(client));
         programs
@@ -110,11 +110,24 @@ impl Programs {
         let producer = self.experiment.clients.iter().position(|other| Some(other.name.as_str()) == producer);
         self.processes.add(client, producer);
         self.programs.push(program);
+        self.load_java(self.programs.len() - 1);
     }
 
-    /// Gives a program to the client that [`JavaProgram::process`] has declared.
-    pub(crate) fn load_java(&mut self, client: usize, program: &JavaProgram, setup: JavaSetup) {
-        self.programs[client] = Some(java::load(program, client, setup));
+    /// Replaces a client's program with the experiment's, if that is Java.
+    fn load_java(&mut self, index: usize) {
+        let client = &self.experiment.clients[index];
+        if let Some(source) = self.experiment.java_program(&client.name) {
+            let is_added = self.recorder.begun().is_some();
+            self.programs[index] = Some(Box::new(Java::new(source, client, self.java_setup, is_added)));
+            self.processes.reserve(index, client.kind);
+        }
+    }
+
+    /// Call it before the warm-up.
+    pub(crate) fn with_java_setup(mut self, setup: JavaSetup) -> Programs {
+        self.java_setup = setup;
+        (0..self.programs.len()).for_each(|client| self.load_java(client));
+        self
     }
 
     /// Adds `suffix` to every topic, group id and transactional id on the cluster. Measures keep the plain names.
@@ -310,9 +323,28 @@ impl Programs {
         self.processes.owner_of(client)
     }
 
-    /// How a Java program's process has ended. `None` while it runs, and if it has failed the run.
-    pub(crate) fn exit_of(&self, client: usize) -> Option<ProcessExit> {
-        self.processes.get(client)?.exit
+    /// `None` unless the client's own program is Java.
+    pub(crate) fn java(&self, client: usize) -> Option<&Java> {
+        self.program(client)?.as_java()
+    }
+
+    /// Whether a Java program starts the client. The run mode starts every other one before the warm-up.
+    pub(crate) fn is_started_by_program(&self, client: usize) -> bool {
+        self.processes.get(client).is_some_and(Process::is_created)
+    }
+
+    /// For a client that a Java program has added, the name of that program. Otherwise its own.
+    pub(crate) fn declared_name(&self, client: usize) -> &String {
+        &self.experiment.clients[if self.is_started_by_program(client) { self.owner_of(client) } else { client }].name
+    }
+
+    /// What the Java programs have done since [`Programs::clear_notes`], each with its program's client.
+    pub(crate) fn notes(&self) -> &[(usize, ProgramNote)] {
+        &self.recorder.notes
+    }
+
+    pub(crate) fn clear_notes(&mut self) {
+        self.recorder.notes.clear();
     }
 
     /// A client as it must be started now: with the overrides of its last `restart`, and the run's suffix on its ids.

@@ -12,7 +12,7 @@ use super::processed::Processed;
 use super::recorder::Recorder;
 use super::workers::{Task, WorkerPool};
 use super::{Order, ProcessedRecord};
-use crate::experiment::Client;
+use crate::experiment::{Client, ClientKind};
 use crate::node::{CallId, Command, ConsumerRecord, Duration, Instant};
 use crate::ordered::BTreeMap;
 
@@ -28,7 +28,6 @@ pub(super) struct Process {
     pub workers: WorkerPool,
     pub processed: Processed,
     pub direct: DirectControl,
-    pub exit: Option<ProcessExit>,
     phase: Phase,
     line: Option<u32>,
     /// The client named by `use`.
@@ -40,23 +39,26 @@ pub(super) struct Process {
     calls: u64,
 }
 
-/// How a process has ended.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct ProcessExit {
-    /// `None` if it was killed, because its shutdown hooks did not finish.
-    pub code: Option<i32>,
-    /// It got Ctrl-C at the run's time limit.
-    pub reached_time_limit: bool,
-}
-
-/// A client that a program has created. Unlike a declared one, it does not restart with its owner.
+/// A client that a Java program starts by itself. After a restart, the program's new clients take the places of its old ones.
 #[derive(Debug, Clone)]
 struct Created {
+    /// The client itself, if the experiment declares it for the program.
     owner: usize,
+    kind: ClientKind,
+    /// `None` until the program has created it.
+    config: Option<BTreeMap<String, String>>,
+    /// Whether the running program has created it.
+    is_taken: bool,
     /// Until it is added to the experiment.
     declaration: Option<Client>,
     /// Until it has booted: the call that starts it, and the orders that wait for that.
     booting: Option<(CallId, Vec<Order>)>,
+}
+
+impl Created {
+    fn new(owner: usize, kind: ClientKind, declaration: Option<Client>) -> Created {
+        Created { owner, kind, config: None, is_taken: false, declaration, booting: None }
+    }
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -116,6 +118,11 @@ impl Process {
         self.phase = Phase::Ended;
     }
 
+    /// Whether a Java program starts the client.
+    pub fn is_created(&self) -> bool {
+        self.created.is_some()
+    }
+
     pub fn take_declaration(&mut self) -> Option<Client> {
         self.created.as_mut()?.declaration.take()
     }
@@ -125,7 +132,10 @@ impl Process {
     }
 
     pub fn configure(&self, client: &Client) -> Client {
-        client.with_overrides(&self.overrides)
+        match self.created.as_ref().and_then(|created| created.config.clone()) {
+            Some(config) => Client { name: client.name.clone(), kind: client.kind, config },
+            None => client.with_overrides(&self.overrides),
+        }
     }
 
     pub fn finish_due_tasks(&mut self, now: Instant, recorder: &mut Recorder) {
@@ -174,21 +184,40 @@ impl Processes {
         self.0.push(process);
     }
 
-    /// Starts a new client in the process of `owner`, and returns its index.
+    /// Leaves the start of a declared client to its own program.
+    pub fn reserve(&mut self, client: usize, kind: ClientKind) {
+        self[client].created.get_or_insert(Created::new(client, kind, None));
+    }
+
+    /// Starts a client in the process of `owner`, and returns its index. The declaration's name is used only if no place
+    /// is free.
     pub fn create(&mut self, owner: usize, declaration: Client, out: &mut Vec<Order>) -> usize {
-        let client = self.len();
-        self.add(&declaration, None);
-        self[client].begin(false);
-        self[client].created = Some(Created { owner, declaration: Some(declaration), booting: None });
+        let (kind, config) = (declaration.kind, declaration.config.clone());
+        let is_free = |of: &Created| (of.owner, of.kind, of.is_taken) == (owner, kind, false);
+        let client =
+            self.iter().position(|process| process.created.as_ref().is_some_and(is_free)).unwrap_or(self.len());
+        if client == self.len() {
+            self.add(&declaration, None);
+            self[client].begin(false);
+            self[client].created = Some(Created::new(owner, kind, Some(declaration)));
+        } else if self[client].direct.is_closed() {
+            self.order(client, Command::Crash, out);
+        }
         let call = self.order(client, Command::Restart, out);
         if let Some(created) = &mut self[client].created {
-            created.booting = Some((call, Vec::new()));
+            (created.config, created.is_taken, created.booting) = (Some(config), true, Some((call, Vec::new())));
         }
         client
     }
 
+    /// Whether a client of this name is about to be added to the experiment.
+    pub fn will_declare(&self, name: &str) -> bool {
+        self.iter().filter_map(|process| process.created.as_ref()?.declaration.as_ref()).any(|new| new.name == name)
+    }
+
+    /// How many clients the running programs have created.
     pub fn created_count(&self) -> usize {
-        self.iter().filter(|process| process.created.is_some()).count()
+        self.iter().filter(|process| process.created.as_ref().is_some_and(|created| created.is_taken)).count()
     }
 
     /// If `call` has started a created client, gives it the orders that have waited, and returns true.
@@ -215,7 +244,8 @@ impl Processes {
     }
 
     pub fn is_down(&self, client: usize) -> bool {
-        self.owner(client).is_none_or(|owner| owner.is_down) || self[client].is_down
+        self.owner(client).is_none_or(|owner| owner.is_down)
+            || self[client].created.as_ref().is_some_and(|created| !created.is_taken)
     }
 
     /// Whether the client is running, and is not closed or about to be.
@@ -259,23 +289,32 @@ impl Processes {
         process.is_down = true;
         process.workers.abort();
         process.database = Connection::default();
+        if !process.is_created() {
+            self.order_all(owner, Command::Crash, out);
+        }
         for client in 0..self.len() {
-            if let Process { created: Some(created), is_down: is_down @ false, .. } = &mut self[client]
-                && created.owner == owner
-            {
-                (*is_down, created.booting) = (true, None);
-                self.order(client, Command::Crash, out);
+            let Process { created: Some(created), direct, .. } = &mut self[client] else { continue };
+            if created.owner == owner && std::mem::take(&mut created.is_taken) {
+                created.booting = None;
+                // A closed client is killed only when its place is needed, so that it is not shown as crashed.
+                if !direct.has_finished_closing() {
+                    self.order(client, Command::Crash, out);
+                }
             }
         }
-        self.order_all(owner, Command::Crash, out);
         true
+    }
+
+    /// Lets a new or killed process run again.
+    pub fn revive(&mut self, owner: usize) {
+        if std::mem::take(&mut self[owner].is_down) {
+            self[owner].restarts += 1;
+        }
     }
 
     /// Boots the clients of a new or killed process.
     pub fn start(&mut self, owner: usize, out: &mut Vec<Order>) -> CallId {
-        if std::mem::take(&mut self[owner].is_down) {
-            self[owner].restarts += 1;
-        }
+        self.revive(owner);
         self.order_all(owner, Command::Restart, out)
     }
 

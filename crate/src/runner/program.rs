@@ -4,6 +4,7 @@ use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
 use super::context::Context;
+use super::java::Java;
 use crate::experiment::{Experiment, Stream};
 use crate::node::{CallId, Instant, Reply};
 
@@ -40,6 +41,10 @@ pub(super) trait Program: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
     fn position(&self) -> Position;
 
     fn outline<'a>(&self, experiment: &'a Experiment) -> Outline<'a>;
+
+    fn as_java(&self) -> Option<&Java> {
+        None
+    }
 
     fn boxed(&self) -> Box<dyn Program>;
 

@@ -6,7 +6,7 @@ use super::limits::{ITEM_BYTES, LINE_BYTES, surplus};
 use super::processed::{add_record, no_records};
 use super::tally::Tally;
 use crate::experiment::Experiment;
-use crate::java::Stream;
+use crate::java::{Location, Stream};
 use crate::message::Message;
 use crate::node::{ConsumerRecord, Duration, Instant, RawResponse};
 use crate::ordered::BTreeMap;
@@ -18,8 +18,19 @@ use crate::script::{Acked, Drained, Failure, Measures, Outcome, QueryKind, Query
 /// Send ids by topic and value.
 type SendIds = BTreeMap<Arc<str>, BTreeMap<Arc<str>, usize>>;
 
+/// What a Java program has done that no event shows.
+#[derive(Debug, Clone)]
+pub(crate) enum ProgramNote {
+    /// A thread is about to execute this line. `None` at the program's end.
+    Stopped(Option<Location>),
+    /// It has created this client with these settings.
+    Created { client: usize, config: BTreeMap<String, String> },
+}
+
 #[derive(Debug, Clone, Default)]
 pub(super) struct Recorder {
+    /// Each with the client of its program, until the caller clears them.
+    pub notes: Vec<(usize, ProgramNote)>,
     /// Every change increases `revision`.
     measures: Measures,
     revision: u64,

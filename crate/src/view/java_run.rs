@@ -1,26 +1,98 @@
-//! `steplog run` for Java files: the cluster that they get, the simulated run, and how the command ends.
+//! `steplog run` for Java files: their programs, the cluster that they get, the simulated run, and how the command ends.
 
 use std::sync::Arc;
 
 use super::RunError;
 use super::output::escape_controls;
-use crate::experiment::reader::{NODES_MAX, PARTITIONS_MAX, check_new_topic_name};
+use crate::experiment::java::{Compilation, compile, kind_of};
+use crate::experiment::reader::{
+    NODES_MAX, PARTITIONS_MAX, ReadError, check_new_topic_name, normalize, with_pasted_hint,
+};
 use crate::experiment::{
     ADMIN, Client, ClientKind, Cluster, Experiment, Focus, Links, Opening, Role, RunMode, ServerNode, Text, Topic,
 };
-use crate::java::Stream;
-use crate::lab::Lab;
+use crate::java::{CompileError, Source, Stream, needed_sources};
+use crate::lab::{Lab, RUN_MAX};
 use crate::message::{Language, Message, message};
 use crate::node::{Duration, Instant};
 use crate::ordered::{BTreeMap, BTreeSet};
-use crate::runner::{HOOKS_MAX, JavaProgram, JavaSetup, ProcessExit, Programs};
+use crate::runner::{Ending, HOOKS_MAX, JavaSetup, Programs};
+use crate::script::program::JavaProgram;
 use crate::sim::{EPOCH_MS, LinkSpec, NoTrace};
 
 /// Kafka's default. Experiments run without it.
 const INITIAL_REBALANCE_DELAY: (&str, &str) = ("group.initial.rebalance.delay.ms", "3000");
 
+/// With the default time limit, a loop that sends without a pause would run for many minutes. This is about two million sends.
+const DEFAULT_EVENTS_MAX: u64 = 6_000_000;
+
 /// Receives what the programs print, as they print it.
 pub(crate) type Print<'a> = &'a mut dyn FnMut(Stream, &str);
+
+/// A file of the command line, compiled with the others whose classes it uses.
+pub(crate) struct CompiledFile {
+    path: String,
+    sources: Vec<Source>,
+    pub compilation: Arc<Compilation>,
+}
+
+/// `files` are paths and texts.
+pub(crate) fn compile_files(files: &[(String, String)]) -> Result<Vec<CompiledFile>, Vec<ReadError>> {
+    let source = |(path, text): &(String, String)| Source::new(file_name(path).to_owned(), &normalize(text), "");
+    let all: Vec<Source> = files.iter().map(source).collect();
+    let (mut compiled, mut errors) = (Vec::new(), Vec::new());
+    for (index, (path, _)) in files.iter().enumerate() {
+        let others = needed_sources(&all[index], &all).into_iter().filter(|other| *other != index);
+        let indexes: Vec<usize> = std::iter::once(index).chain(others).collect();
+        let sources: Vec<Source> = indexes.iter().map(|index| all[*index].clone()).collect();
+        match compile(&sources, &BTreeMap::new()) {
+            Ok(compilation) => compiled.push(CompiledFile { path: path.clone(), sources, compilation }),
+            Err(found) => {
+                for CompileError { source, line, column, message, .. } in found {
+                    let error = ReadError { file: files[indexes[source]].0.clone(), line, column, message };
+                    let error = with_pasted_hint(error, &sources[source].text);
+                    errors.extend((!errors.contains(&error)).then_some(error));
+                }
+            }
+        }
+    }
+    if errors.is_empty() { Ok(compiled) } else { Err(errors) }
+}
+
+fn file_name(path: &str) -> &str {
+    path.rsplit(['/', '\\']).next().unwrap_or(path)
+}
+
+/// Checks a command line that has at least one Java file. `others` are its options that only experiments have.
+pub(crate) fn check_arguments(paths: &[String], others: &[&str]) -> Result<(), Message> {
+    match others.first() {
+        Some(&"--time-limit") => return Err(message!("run-java-time-limit")),
+        Some(option) => return Err(message!("run-java-option-for-experiments", option)),
+        None => {}
+    }
+    for (index, path) in paths.iter().enumerate() {
+        if !path.ends_with(".java") {
+            return Err(message!("run-java-other-file", path));
+        } else if paths[..index].contains(path) {
+            return Err(message!("run-java-file-twice", path));
+        }
+    }
+    Ok(())
+}
+
+/// `NAME[:PARTITIONS[:REPLICAS]]`. Without replicas, the broker's default applies.
+pub(crate) fn parse_topic(text: &str) -> Result<Topic, Message> {
+    let mut parts = text.split(':');
+    let name = parts.next().unwrap_or_default().to_owned();
+    let counts: Option<Vec<i32>> = parts.map(|count| count.parse().ok().filter(|count| *count > 0)).collect();
+    let (partitions, replication_factor) = match counts.as_deref() {
+        Some([]) => (1, -1),
+        Some([partitions]) => (*partitions, -1),
+        Some([partitions, replicas]) => (*partitions, i16::try_from(*replicas).unwrap_or(i16::MAX)),
+        _ => return Err(message!("cli-expected-topic")),
+    };
+    Ok(Topic { name, partitions, replication_factor, assignment: Vec::new(), config: BTreeMap::new() })
+}
 
 /// The options of `steplog run` that apply to Java files.
 #[derive(Debug)]
@@ -72,24 +144,35 @@ impl JavaOptions {
 pub(crate) struct Conclusion {
     /// Empty, or whole lines.
     pub stderr: String,
-    pub exit_code: i32,
+    pub status: u8,
 }
 
 /// Java programs that start together on one cluster.
 #[derive(Debug)]
 pub(crate) struct JavaRun {
-    /// Its first clients are the programs' processes.
     experiment: Arc<Experiment>,
-    programs: Vec<JavaProgram>,
     options: JavaOptions,
 }
 
 impl JavaRun {
-    /// The error names an invalid option.
-    pub fn new(programs: Vec<JavaProgram>, options: JavaOptions) -> Result<JavaRun, Message> {
+    /// Each file with a `main` or statements is a program. The error names an invalid option, or says that there is none.
+    pub fn new(files: Vec<CompiledFile>, options: JavaOptions) -> Result<JavaRun, Message> {
         options.check()?;
+        let (mut clients, mut programs) = (Vec::new(), Vec::new());
+        for CompiledFile { path, sources, compilation } in &files {
+            let Some(code) = &compilation.code else { continue };
+            let is_unique = files.iter().filter(|other| file_name(&other.path) == file_name(path)).count() == 1;
+            let name = if is_unique { file_name(path) } else { path };
+            clients.push(Client { name: name.to_owned(), kind: kind_of(code), config: BTreeMap::new() });
+            programs
+                .push(JavaProgram { stop_at: options.until, ..JavaProgram::new(sources.clone()) }.into_program(name));
+        }
+        if programs.is_empty() {
+            let paths = Message::list(files.iter().map(|file| Message::verbatim(&file.path)).collect());
+            return Err(message!("run-java-no-main", paths));
+        }
         let admin = Client { name: ADMIN.to_owned(), kind: ClientKind::Admin, config: BTreeMap::new() };
-        let admin = (!options.topics.is_empty()).then_some(admin);
+        clients.extend((!options.topics.is_empty()).then_some(admin));
         let no_text = || Text { en: String::new(), zh: String::new() };
         let LinkSpec { delay, jitter, bytes_per_second, .. } = LinkSpec::default();
         let experiment = Arc::new(Experiment {
@@ -102,33 +185,33 @@ impl JavaRun {
             cluster: options.cluster(),
             topics: options.topics.clone(),
             links: Links { delay, jitter, bytes_per_second },
-            clients: programs.iter().map(JavaProgram::process).chain(admin).collect(),
-            programs: Vec::new(),
+            clients,
+            programs,
             faults: Vec::new(),
             facts: Vec::new(),
             places: RunMode::ALL.into(),
             left_out: Vec::new(),
         });
-        Ok(JavaRun { experiment, programs, options })
+        Ok(JavaRun { experiment, options })
     }
 
     /// The programs before their start. `epoch_ms` is the wall clock at [`Instant::ZERO`].
     pub fn load(&self, epoch_ms: i64) -> Programs {
-        let setup = JavaSetup { seed: self.options.seed, epoch_ms, until: self.options.until };
-        let mut programs = Programs::new(Arc::clone(&self.experiment));
-        for (client, program) in self.programs.iter().enumerate() {
-            programs.load_java(client, program, setup);
-        }
-        programs
+        let setup = JavaSetup { seed: self.options.seed, epoch_ms, stops_at_lines: false, is_command: true };
+        Programs::new(Arc::clone(&self.experiment)).with_java_setup(setup)
     }
 
     pub fn simulate(&self, print: Print<'_>) -> Result<Conclusion, RunError> {
-        let mut lab = Lab::for_programs(self.load(EPOCH_MS), None).map_err(RunError::Config)?;
+        let mut lab = Lab::for_programs(self.load(EPOCH_MS), self.options.seed).map_err(RunError::Config)?;
         while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
         loop {
             lab.take_written().iter().for_each(|(stream, text)| print(*stream, text));
             if !lab.step_within_limits(Instant(u64::MAX), &mut NoTrace) {
                 return Ok(self.conclude(lab.programs(), RunMode::Run));
+            } else if self.options.until == Some(RUN_MAX) && lab.world().next_ordinal() > DEFAULT_EVENTS_MAX {
+                let (time, millions) = (seconds(lab.elapsed()), DEFAULT_EVENTS_MAX / 1_000_000);
+                let why = message!("run-java-too-many-events", time, millions).text(self.options.language);
+                return Ok(Conclusion { stderr: format!("steplog: {why}\n"), status: 1 });
             }
         }
     }
@@ -136,12 +219,14 @@ impl JavaRun {
     /// The exit code is 1 after a limit or something unsupported. Otherwise it is that of the first program that has not
     /// exited with 0 or been stopped by `until`.
     pub fn conclude(&self, programs: &Programs, mode: RunMode) -> Conclusion {
-        let exits = self.programs.iter().enumerate();
-        let exits = exits.filter_map(|(client, program)| Some((&program.name, programs.exit_of(client)?)));
-        let exits: Vec<(&String, ProcessExit)> = exits.collect();
+        let exit = |(client, program): (usize, &Client)| match *programs.java(client)?.ending()? {
+            Ending::Exited { code, is_timed } => Some((program.name.clone(), code, is_timed)),
+            Ending::Killed | Ending::Stopped { .. } => None,
+        };
+        let exits: Vec<_> = self.experiment.clients.iter().enumerate().filter_map(exit).collect();
         let mut lines = Vec::new();
-        let stopped = exits.iter().filter(|(_, exit)| exit.reached_time_limit);
-        let stopped: Vec<Message> = stopped.map(|(name, _)| Message::verbatim(name)).collect();
+        let stopped = exits.iter().filter(|(.., is_timed)| *is_timed);
+        let stopped: Vec<Message> = stopped.map(|(name, ..)| Message::verbatim(name)).collect();
         if let Some(until) = self.options.until.filter(|_| !stopped.is_empty()) {
             let (names, time) = (Message::list(stopped), seconds(until));
             lines.push(match mode {
@@ -149,15 +234,16 @@ impl JavaRun {
                 RunMode::Real | RunMode::Bootstrap => message!("run-java-stopped", names, time),
             });
         }
-        for (name, _) in exits.iter().filter(|(_, exit)| exit.code.is_none()) {
+        for (name, ..) in exits.iter().filter(|(_, code, _)| code.is_none()) {
             lines.push(message!("run-java-hooks-unfinished", name, time = seconds(HOOKS_MAX)));
         }
         lines.extend_from_slice(programs.failure_messages());
-        let own = exits.iter().filter(|(_, exit)| !exit.reached_time_limit).map(|(_, exit)| exit.code.unwrap_or(1));
+        let own = exits.iter().filter(|(.., is_timed)| !is_timed).map(|(_, code, _)| code.unwrap_or(1));
         let exit_code = programs.failure_messages().iter().map(|_| 1).chain(own).find(|code| *code != 0).unwrap_or(0);
         let stderr: String =
             lines.iter().map(|line| format!("steplog: {}\n", line.text(self.options.language))).collect();
-        Conclusion { stderr: escape_controls(&stderr), exit_code }
+        // Like the operating system, it keeps the lowest byte.
+        Conclusion { stderr: escape_controls(&stderr), status: exit_code as u8 }
     }
 }
 

@@ -6,8 +6,7 @@ mod fault;
 mod file_text;
 pub mod files;
 mod inspect;
-// The npm command cannot compile Java.
-#[cfg_attr(target_arch = "wasm32", allow(dead_code))]
+pub mod java_editor;
 pub(crate) mod java_run;
 pub(crate) mod link;
 pub(crate) mod listing;

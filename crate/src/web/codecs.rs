@@ -25,9 +25,7 @@ pub fn set_codecs(compress: Function, decompress: Function) {
 /// Whether a setting or a link's action names a codec, so that the codecs must be loaded before it is applied.
 #[wasm_bindgen(js_name = textNamesCodec)]
 pub fn text_names_codec(text: &str) -> bool {
-    let text = text.to_ascii_lowercase();
-    // Without a value, the console producer's option means gzip.
-    text.contains("--compression-codec") || Codec::ALL.iter().any(|codec| text.contains(codec.name()))
+    crate::experiment::may_name_codec(text)
 }
 
 /// Calls the selected function. The error is the value that it throws.

@@ -6,11 +6,14 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use super::{Knobs, Result, to_js};
-use crate::experiment::reader::Catalog;
+use crate::experiment::reader::{Catalog, DEFAULT_SEED, ReadError};
 use crate::experiment::{Lesson, Variant};
+use crate::java::Stream;
+use crate::lab::RUN_MAX;
 use crate::message::{Argument, Language, Message};
 use crate::node::Duration;
 use crate::view::explanation::explain;
+use crate::view::java_run::{Conclusion, JavaOptions, JavaRun, check_arguments, compile_files, parse_topic};
 use crate::view::listing::{Listing, default_entry, is_path};
 use crate::view::new_lesson::NewLesson;
 use crate::view::output::{ExitStatus, Output};
@@ -46,6 +49,60 @@ pub fn run_command(
         Ok(variant) => report::simulate(variant, &options),
         Err(error) => error,
     })
+}
+
+/// The command line of `steplog run` with Java files.
+#[derive(Deserialize, Tsify)]
+#[serde(rename_all = "camelCase")]
+pub struct JavaCommand {
+    /// The path and text of each.
+    files: Vec<(String, String)>,
+    brokers: usize,
+    topics: Vec<String>,
+    until_us: Option<f64>,
+}
+
+impl JavaCommand {
+    fn prepare(&self, seed: u64, language: Language) -> std::result::Result<JavaRun, Message> {
+        let invalid = |text: &String, why| Message::verbatim(format!("--topic {text}")).with_detail(&why);
+        let topics = self.topics.iter().map(|text| parse_topic(text).map_err(|why| invalid(text, why)));
+        let until = Some(self.until_us.map_or(RUN_MAX, |us| Duration::from_us(us as u64)));
+        let options = JavaOptions {
+            brokers: Some(self.brokers),
+            topics: topics.collect::<std::result::Result<_, _>>()?,
+            seed,
+            until,
+            language,
+        };
+        let joined = |errors: Vec<ReadError>| Message::joined(errors.iter().map(Argument::to_message).collect(), "\n");
+        JavaRun::new(compile_files(&self.files).map_err(joined)?, options)
+    }
+}
+
+/// Throws if the arguments do not fit Java files. `others` are the options that only experiments have.
+#[wasm_bindgen(js_name = checkJavaArguments)]
+pub fn check_java_arguments(paths: Vec<String>, others: Vec<String>) -> Result {
+    Ok(check_arguments(&paths, &others.iter().map(String::as_str).collect::<Vec<_>>())?)
+}
+
+/// `print` gets the programs' output as they print it.
+#[wasm_bindgen(js_name = runJavaCommand)]
+pub fn run_java_command(
+    command: Ts<JavaCommand>,
+    seed: Option<u64>,
+    lang: &str,
+    #[wasm_bindgen(unchecked_param_type = "(text: string, isError: boolean) => void")] print: &Function,
+) -> Result<Ts<CommandOutput>> {
+    let language = language(lang);
+    let mut print =
+        |stream, text: &str| _ = print.call2(&JsValue::NULL, &text.into(), &(stream == Stream::Error).into());
+    match command.to_rust()?.prepare(seed.unwrap_or(DEFAULT_SEED), language).map(|run| run.simulate(&mut print)) {
+        Err(why) => output_to_js(Output::error(ExitStatus::Invalid, &why.text(language))),
+        Ok(Err(why)) => output_to_js(Output::error(ExitStatus::Failed, &why.to_message().text(language))),
+        Ok(Ok(Conclusion { stderr, status })) => {
+            to_js(CommandOutput { stdout: String::new(), stderr, status: status.into() })
+        }
+    }
 }
 
 /// `name` is for the headings. `lang` is `en` or `zh`. With `all`, `knobs` has no effect.

@@ -3,6 +3,7 @@
 mod actions;
 mod console;
 mod export;
+mod java;
 mod journal;
 mod offers;
 mod own_file;

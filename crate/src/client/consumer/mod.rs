@@ -41,7 +41,7 @@ use super::metadata::Metadata;
 use super::network::{Completion, Network, Request};
 use super::outbox::Outbox;
 use super::plugins::ConsumerPlugins;
-use crate::node::{CallId, Command, EventId, Exception, Reply, Rng};
+use crate::node::{CallId, Command, EventId, Exception, Reply, Rng, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 
 /// As in Kafka's consumer. The limit is generous because each kind of request waits for its previous response.
@@ -92,6 +92,18 @@ pub(super) struct Consumer {
     /// What the next `poll()` throws.
     failure: Option<Exception>,
     closed: bool,
+}
+
+/// What a consumer reads, for the page.
+pub(crate) struct ConsumerState {
+    /// Subscribed or assigned.
+    pub topics: BTreeSet<String>,
+    /// Each assigned partition, with its position once that is known.
+    pub positions: Vec<(TopicPartition, Option<i64>)>,
+    /// How many of them are paused.
+    pub paused: usize,
+    /// `Some` while it is subscribed. It is empty until it has joined.
+    pub member_id: Option<String>,
 }
 
 impl Driven for Consumer {
@@ -195,6 +207,18 @@ impl Consumer {
         let ends = self.offsets_calls.iter().map(|query| query.since_ms.saturating_add(query.timeout_ms));
         let partitions = self.partitions_for.iter().map(|call| call.deadline_ms);
         ends.chain(partitions).chain(self.network.next_timeout_ms()).min()
+    }
+
+    pub fn state(&self) -> ConsumerState {
+        let group = self.group().filter(|group| group.is_subscribed());
+        let position = |partition| (self.subscription.position(&partition).map(|at| at.offset), partition);
+        let positions = self.subscription.partitions().into_iter().map(position);
+        ConsumerState {
+            topics: group.map_or_else(|| self.subscription.topics(), |group| group.topics().cloned().collect()),
+            positions: positions.map(|(offset, partition)| (partition, offset)).collect(),
+            paused: self.subscription.paused().len(),
+            member_id: group.map(|group| group.metadata().member_id),
+        }
     }
 
     fn group(&self) -> Option<&Group> {

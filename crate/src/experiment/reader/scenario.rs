@@ -1,6 +1,7 @@
 //! The scenario of a file whose switches are resolved: cluster, topics, clients, faults and facts → [`Experiment`].
 
 use super::fault::conditions_of;
+use super::java;
 use super::knobs::{Choices, Knobs};
 use super::limits::{self, CLIENTS_MAX};
 use super::references;
@@ -67,6 +68,7 @@ struct Clients<'a> {
     labels: Vec<(String, Text)>,
     /// The text of each program, with its client if that is valid.
     programs: Vec<(Option<NameAndKind<'a>>, At<&'a str>)>,
+    java: Vec<Program>,
 }
 
 type NameAndKind<'a> = (&'a str, ClientKind);
@@ -107,7 +109,8 @@ impl<'a> Reader<'a> {
             ..Names::default()
         };
         clients.programs.iter().for_each(|(_, text)| names.declare(text.value));
-        let (programs, texts) = self.programs(&clients, &names);
+        let (mut programs, texts) = self.programs(&clients, &names);
+        programs.extend(clients.java);
         names.answers = programs.iter().flat_map(|program| &program.answers).map(String::as_str).collect();
         names.tables.extend(programs.iter().flat_map(|program| &program.tables).map(String::as_str));
         let faults = faults.into_iter().filter_map(|section| {
@@ -185,8 +188,11 @@ impl<'a> Reader<'a> {
             let client = name.map(|name| name.value).zip(kind);
             clients.names.extend(name.map(|name| name.value));
             clients.programs.extend(section.given("program", Section::text).map(|text| (client, text)));
-            if let Some((name, kind)) = client {
-                clients.valid.push(Client { name: name.to_string(), kind, config: without_positions(&config) });
+            let client =
+                client.map(|(name, kind)| Client { name: name.into(), kind, config: without_positions(&config) });
+            clients.java.extend(java::read(self.source, &mut section, client.as_ref()));
+            if let Some(client) = client {
+                clients.valid.push(client);
                 settings.clients.push(At { value: config, byte: section.byte });
             }
             section.finish();
@@ -213,7 +219,7 @@ impl<'a> Reader<'a> {
         clients.programs.iter().filter_map(read).unzip()
     }
 
-    /// The checks that need the whole experiment.
+    /// The checks of the scripts that need the whole experiment. They precede the Java programs.
     fn check_programs(&self, experiment: &Experiment, texts: &[At<&str>]) {
         let programs = || experiment.programs.iter().zip(texts);
         for (program, text) in programs() {

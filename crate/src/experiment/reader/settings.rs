@@ -39,7 +39,9 @@ impl Settings {
                 checker.check(config, |config| check_topic(&config, broker));
             }
         }
-        for (client, config) in experiment.clients.iter().zip(&self.clients) {
+        // A Java program checks its own, as Kafka does.
+        let clients = experiment.clients.iter().zip(&self.clients);
+        for (client, config) in clients.filter(|(client, _)| experiment.java_program(&client.name).is_none()) {
             checker.check(config, |config| check_client(experiment, &Client { config, ..client.clone() }));
         }
     }

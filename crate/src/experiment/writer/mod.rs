@@ -13,6 +13,7 @@ use super::{
 };
 use crate::node::{Duration, Rule};
 use crate::ordered::BTreeMap;
+use crate::script::program::JavaProgram;
 use crate::sim::FrameAction;
 use crate::wire::ApiKey;
 
@@ -34,6 +35,10 @@ fn escaped(text: &str, is_multiline: bool) -> String {
 
 fn string(text: &str) -> String {
     format!("\"{}\"", escaped(text, false))
+}
+
+fn multiline(text: &str) -> String {
+    format!("\"\"\"\n{}\n\"\"\"", escaped(text, true))
 }
 
 fn list<T: Display>(items: impl IntoIterator<Item = T>) -> String {
@@ -179,10 +184,30 @@ impl Writer {
             self.value("label", localized(label));
         }
         self.text("kind", client.kind.name());
-        if let Some(program) = experiment.program_of(&client.name) {
-            self.value("program", format_args!("\"\"\"\n{}\n\"\"\"", escaped(&program.lines.join("\n"), true)));
+        if let Some(program) = experiment.java_program(&client.name) {
+            self.java(program);
+        } else if let Some(program) = experiment.program_of(&client.name) {
+            self.value("program", multiline(&program.lines.join("\n")));
         }
         self.config("[client.config]", &client.config);
+    }
+
+    fn java(&mut self, JavaProgram { files, start_at, stop_at }: &JavaProgram) {
+        let Some((own, classes)) = files.split_first() else { return };
+        if *start_at > Duration::ZERO {
+            self.text("start_at", &duration(*start_at));
+        }
+        stop_at.iter().for_each(|stop_at| self.text("stop_at", &duration(*stop_at)));
+        if !own.setup.is_empty() {
+            self.value("setup", multiline(own.setup.trim_end()));
+        }
+        self.value("java", multiline(own.text.trim_end()));
+        if !classes.is_empty() {
+            self.value(
+                "classes",
+                list(classes.iter().map(|file| multiline([&*file.setup, &file.text].join("\n").trim()))),
+            );
+        }
     }
 
     fn fault(&mut self, Fault { begins, what }: &Fault) {

@@ -5,10 +5,12 @@
 
 mod console;
 mod faults;
+mod java;
 mod script;
 
 use self::console::Consoles;
 use self::faults::NodeFaults;
+use self::java::JavaStart;
 use self::script::{ON_ERROR, Script};
 use super::Lab;
 use super::added_clients::consumer_source;
@@ -43,6 +45,7 @@ pub(crate) struct Export<'a> {
     operator: Script,
     /// Of the clients that the reader has added or acted on.
     scripts: Vec<Script>,
+    java: Vec<JavaStart>,
     faults: NodeFaults,
     consoles: Consoles,
     /// The topics that the added statements name, and those of them that the operator creates.
@@ -96,6 +99,7 @@ impl<'a> Export<'a> {
             now: Moment { at: Duration::ZERO, label: String::new() },
             operator: admin("operator"),
             scripts: Vec::new(),
+            java: Vec::new(),
             faults: NodeFaults::default(),
             consoles: Consoles::default(),
             used_topics: BTreeSet::new(),
@@ -170,6 +174,10 @@ impl<'a> Export<'a> {
                 self.scripts.push(script);
             }
             Control::Configure { target, key, value } => return self.configure(at, target, key, value),
+            Control::RunJava { name, files } => return self.run_java(at, name, files.clone()),
+            Control::Client { name, command } if let Some(program) = self.java_owner(name) => {
+                return self.command_java(at, &program, *command);
+            }
             // The console's own history has what these did.
             Control::Console { .. } | Control::Signal { .. } => {}
             _ => return self.drive_client(at, control),
@@ -221,7 +229,7 @@ impl<'a> Export<'a> {
             let script = self
                 .experiment
                 .client(name)
-                .filter(|_| !is_shared)
+                .filter(|_| !is_shared && self.experiment.java_program(name).is_none())
                 .and_then(|client| Script::continuing(client.clone(), self.experiment.program_of(name), has_ended));
             self.scripts.push(script.ok_or_else(|| format!("{verb} {name}, which is running its own program"))?);
         }
@@ -322,6 +330,7 @@ impl<'a> Export<'a> {
             // A producer that is still in its own program needs no script.
             let _ = self.script(&name, Duration::ZERO, "");
         }
+        self.add_java(end + SETTLING_TIME);
         let end = self.moment(end);
         self.scripts.iter_mut().for_each(|script| script.stream_until(&end));
         for script in self.scripts.iter().filter(|script| script.is_finite_producer()) {

@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 use super::knobs::Knobs;
 use super::run_java::is_java_file;
 use super::{Outcome, print, remark};
-use crate::experiment::{ClientKind, Experiment};
+use crate::experiment::java::{compile, library_classes};
+use crate::experiment::{Client, ClientKind, Experiment};
 use crate::java::Source;
 use crate::message::Language;
 use crate::native::experiment::compile_java;
-use crate::script::program::JavaListing;
 use crate::spelling::did_you_mean;
 
 /// Begins the last line of a written file.
@@ -18,6 +18,7 @@ const CHECKSUM: &str = "// Checksum, by which steplog detects edits: ";
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
     /// An experiment's name (see `steplog list`), a path to an experiment.toml, or a fragment in a .java file.
+    #[arg(required_unless_present = "classes", default_value = "", hide_default_value = true)]
     name: String,
     /// Only this client's program.
     client: Option<String>,
@@ -26,9 +27,15 @@ pub struct Arguments {
     /// Write one .java file per program into this directory, and print the paths.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
+    /// Print the classes that the interpreter has, as a Markdown table.
+    #[arg(long, exclusive = true)]
+    classes: bool,
 }
 
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+    if arguments.classes {
+        return print_classes();
+    }
     let files = if is_java_file(&arguments.name) { completed(&arguments)? } else { generated(&arguments)? };
     if let Some(directory) = &arguments.out {
         return write(directory, &files);
@@ -37,29 +44,47 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     Ok(())
 }
 
+fn print_classes() -> Result<(), Outcome> {
+    print("| Package | Classes |\n|---|---|\n");
+    for (package, classes) in library_classes().map_err(Outcome::wrong)? {
+        print(&format!("| `{package}` | {} |\n", Vec::from_iter(classes).join(", ")));
+    }
+    Ok(())
+}
+
 fn completed(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
     if arguments.client.is_some() || !arguments.knobs.is_empty() {
         return Err(Outcome::Wrong("a Java file has no clients or knobs: give only the file".to_owned()));
     }
-    Ok(compile_java(std::slice::from_ref(&arguments.name)).map_err(Outcome::wrong)?.files)
+    let compiled = compile_java(std::slice::from_ref(&arguments.name)).map_err(Outcome::wrong)?;
+    Ok(compiled.iter().flat_map(|file| file.compilation.files.clone()).collect())
 }
 
 fn generated(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
     let experiment = arguments.knobs.variant_of(&arguments.name, Language::English).map_err(Outcome::wrong)?.experiment;
-    let listings = select(&experiment, arguments.client.as_deref()).map_err(Outcome::Wrong)?;
-    let file = |listing: JavaListing| Source { name: format!("{}.java", listing.class_name), text: listing.complete };
-    Ok(listings.into_iter().map(file).collect())
+    select(&experiment, arguments.client.as_deref()).map_err(Outcome::Wrong)
 }
 
-fn select(experiment: &Experiment, wanted: Option<&str>) -> Result<Vec<JavaListing>, String> {
+/// A script's translation, or the complete files of a Java program.
+fn files_of(experiment: &Experiment, client: &Client) -> Option<Vec<Source>> {
+    match experiment.java_program(&client.name) {
+        Some(program) => Some(compile(&program.files, &client.config).ok()?.files.clone()),
+        None => {
+            let listing = experiment.java(&client.name)?;
+            Some(vec![Source::new(format!("{}.java", listing.class_name), &listing.complete, "")])
+        }
+    }
+}
+
+fn select(experiment: &Experiment, wanted: Option<&str>) -> Result<Vec<Source>, String> {
     let all =
-        experiment.clients.iter().filter_map(|client| Some((client.name.as_str(), experiment.java(&client.name)?)));
-    let (names, listings): (Vec<&str>, Vec<JavaListing>) = all.unzip();
-    if listings.is_empty() {
+        experiment.clients.iter().filter_map(|client| Some((client.name.as_str(), files_of(experiment, client)?)));
+    let (names, mut files): (Vec<&str>, Vec<Vec<Source>>) = all.unzip();
+    if files.is_empty() {
         return Err(format!("{} has no program that kafka-clients can run", experiment.name));
     }
-    let Some(wanted) = wanted else { return Ok(listings) };
-    experiment.java(wanted).map(|listing| vec![listing]).ok_or_else(|| {
+    let Some(wanted) = wanted else { return Ok(files.concat()) };
+    names.iter().position(|name| *name == wanted).map(|index| files.swap_remove(index)).ok_or_else(|| {
         let problem = match experiment.client(wanted) {
             None => format!("{} has no client `{wanted}`{}", experiment.name, did_you_mean(wanted, names.clone())),
             Some(client) if client.kind == ClientKind::Raw => {
@@ -110,8 +135,9 @@ fn keep_if_edited(path: &Path, program: &str) -> std::io::Result<()> {
     Ok(())
 }
 
-/// Whether a file exists that lacks the first line of a generated program.
+/// Whether a file exists that has neither the first line of a generated program nor a checksum.
 fn is_foreign(path: &Path) -> bool {
     let is_header = |line: &str| line.starts_with("// Client ") && line.contains(" of the steplog experiment ");
-    std::fs::read(path).is_ok_and(|bytes| !String::from_utf8_lossy(&bytes).lines().next().is_none_or(is_header))
+    let is_ours = |text: &str| text.lines().next().is_none_or(is_header) || text.contains(CHECKSUM);
+    std::fs::read(path).is_ok_and(|bytes| !is_ours(&String::from_utf8_lossy(&bytes)))
 }

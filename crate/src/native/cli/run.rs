@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::knobs::Knobs;
-use super::run_java::{is_java_file, parse_topic};
+use super::run_java::is_java_file;
 use super::{Outcome, print_output, remark};
 use crate::experiment::{Ran, Report, RunMode, Topic, Variant};
 use crate::lab::RUN_MAX;
@@ -13,6 +13,7 @@ use crate::message::{Argument, Language, Message, message};
 use crate::native::run_mode::{self, Hooks, RunError};
 use crate::node::{Address, Duration};
 use crate::script::syntax::duration;
+use crate::view::java_run::parse_topic;
 use crate::view::report::{self, RunOptions, RunResults};
 
 const AFTER_HELP: &str = "\

@@ -4,36 +4,27 @@ use std::io::Write;
 use std::path::Path;
 use std::process::ExitCode;
 
+use super::Outcome;
 use super::run::{Arguments, own_executable};
-use super::{Outcome, topics};
+use crate::experiment::RunMode;
 use crate::experiment::reader::DEFAULT_SEED;
-use crate::experiment::{RunMode, Topic};
 use crate::java::Stream;
 use crate::lab::RUN_MAX;
-use crate::message::{Argument, Message, message};
-use crate::native::experiment::load_java;
+use crate::message::{Argument, Message};
+use crate::native::experiment::compile_java;
 use crate::native::{random_seed, run_mode};
-use crate::node::NewTopic;
-use crate::view::java_run::{Conclusion, JavaOptions, JavaRun};
+use crate::view::java_run::{Conclusion, JavaOptions, JavaRun, check_arguments};
 
 /// A directory of such a name holds an experiment.
 pub fn is_java_file(path: &str) -> bool {
     path.ends_with(".java") && !Path::new(path).is_dir()
 }
 
-/// As `--topic` of a broker, with one partition by default.
-pub fn parse_topic(text: &str) -> Result<Topic, Message> {
-    let parsed = if text.contains(':') { topics::parse(text) } else { topics::parse(&format!("{text}:1")) };
-    let NewTopic { name, partitions, replication_factor, .. } = parsed.map_err(|_| message!("cli-expected-topic"))?;
-    Ok(Topic { name, partitions, replication_factor, assignment: Vec::new(), config: Default::default() })
-}
-
 pub fn execute(arguments: &Arguments) -> ExitCode {
     match run(arguments) {
-        Ok(Conclusion { stderr, exit_code }) => {
+        Ok(Conclusion { stderr, status }) => {
             print(Stream::Error, &stderr);
-            // Like the operating system, it keeps the lowest byte.
-            ExitCode::from(exit_code as u8)
+            ExitCode::from(status)
         }
         Err(outcome) => outcome.exit(),
     }
@@ -44,7 +35,7 @@ fn run(arguments: &Arguments) -> Result<Conclusion, Outcome> {
     let failed = |error: &dyn Argument| Outcome::Failed(error.to_message().text(arguments.lang));
     let paths: Vec<String> = arguments.names().cloned().collect();
     check(arguments, &paths).map_err(wrong)?;
-    let run = JavaRun::new(load_java(&paths).map_err(wrong)?, options(arguments)).map_err(wrong)?;
+    let run = JavaRun::new(compile_java(&paths).map_err(wrong)?, options(arguments)).map_err(wrong)?;
     let (ended, mode) = match (arguments.real, &arguments.bootstrap) {
         (true, _) => (run_mode::java::on_processes(&run, &own_executable(arguments.lang)?, &mut print), RunMode::Real),
         (_, Some(address)) => (run_mode::java::on_cluster(&run, address, &mut print), RunMode::Bootstrap),
@@ -59,21 +50,11 @@ fn check(arguments: &Arguments, paths: &[String]) -> Result<(), Message> {
         ("--on", !arguments.on.is_empty()),
         ("--full", arguments.full),
         ("--json", arguments.json),
+        ("--time-limit", arguments.time_limit.is_some()),
     ];
-    if let Some((option, _)) = for_experiments.into_iter().find(|(_, is_given)| *is_given) {
-        return Err(message!("run-java-option-for-experiments", option));
-    }
-    if arguments.time_limit.is_some() {
-        return Err(message!("run-java-time-limit"));
-    }
-    for (index, path) in paths.iter().enumerate() {
-        if !is_java_file(path) {
-            return Err(message!("run-java-other-file", path));
-        } else if paths[..index].contains(path) {
-            return Err(message!("run-java-file-twice", path));
-        }
-    }
-    Ok(())
+    let given: Vec<&str> =
+        for_experiments.into_iter().filter_map(|(name, is_given)| is_given.then_some(name)).collect();
+    check_arguments(paths, &given)
 }
 
 /// In real time the user stops a program. The seed is random there, or two commands would share their member ids.

@@ -13,7 +13,7 @@ use crate::message::{Argument, Language, Message, message};
 const SIZE_MAX_MIB: usize = 4;
 
 pub(super) struct File {
-    /// The experiment's name, or a Java file's without its directory.
+    /// The experiment's name. Empty for a Java file.
     pub name: String,
     pub path: String,
     pub text: String,
@@ -44,7 +44,7 @@ impl File {
         let path = file.display().to_string();
         let text = read_text(file, message!("run-java-too-large", max = SIZE_MAX_MIB));
         let text = text.map_err(|why| FindError::Unreadable { path: path.clone(), why })?;
-        Ok(File { name: file.file_name().unwrap_or_default().to_string_lossy().into_owned(), path, text })
+        Ok(File { name: String::new(), path, text })
     }
 
     /// Each error as `file:line:column: message`, above its source line.

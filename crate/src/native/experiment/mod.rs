@@ -13,7 +13,7 @@ use std::io::Write;
 
 use self::file::File;
 pub(crate) use self::file::file_at;
-pub(crate) use self::java::{compile_java, load_java};
+pub(crate) use self::java::compile_java;
 use crate::experiment::reader::{self, Catalog, ReadError};
 use crate::experiment::{Experiment, Lesson};
 use crate::message::{Argument, Language, Message, message};

@@ -46,7 +46,7 @@ impl Clients {
         let (sender, replies) = mpsc::unbounded_channel();
         let (handles, seeds) = (BTreeMap::new(), BTreeMap::new());
         let mut clients = Clients { handles, replies, sender, bootstrap_servers, seed, seeds, clock };
-        for index in 0..programs.experiment().clients.len() {
+        for index in (0..programs.experiment().clients.len()).filter(|index| !programs.is_started_by_program(*index)) {
             clients.spawn(index, programs, proxies)?;
         }
         Ok(clients)

@@ -106,6 +106,12 @@ impl ExternalCluster {
         compare_nodes(experiment, &cluster.addresses)?;
         comparison::compare_keys(experiment, bootstrap).await?;
         comparison::compare_features(experiment, bootstrap).await?;
+        if experiment.has_java() {
+            let topics = declared_topics(bootstrap, experiment).await?;
+            if !topics.is_empty() {
+                return Err(RunError::CannotDo(message!("run-mode-java-topics-exist", topics = topics.join(", "))));
+            }
+        }
         Ok((cluster, events))
     }
 
@@ -194,8 +200,24 @@ impl Cluster for ExternalCluster {
     }
 }
 
+/// Those of the experiment's topics that the cluster has under their plain names.
+async fn declared_topics(bootstrap: &str, experiment: &Experiment) -> Result<Vec<String>, RunError> {
+    let unreachable = |error| RunError::Failed(message!("run-mode-unreachable", bootstrap, error));
+    let existing = probe::topics(bootstrap).await.map_err(unreachable)?;
+    Ok(experiment.topics.iter().map(|topic| topic.name.clone()).filter(|name| existing.contains(name)).collect())
+}
+
 /// Names the topics that a run has left on the cluster, with the command that deletes them. `None` if there are none.
-pub async fn leftovers(bootstrap: &str, suffix: &str) -> Option<Message> {
+pub async fn leftovers(bootstrap: &str, experiment: &Experiment, suffix: &str) -> Option<Message> {
+    let delete = |pattern: String| {
+        let command = format!("steplog topics --bootstrap-server {bootstrap} --delete --topic \"{pattern}\"");
+        message!("run-mode-delete-topics", command)
+    };
+    if suffix.is_empty() {
+        let topics = declared_topics(bootstrap, experiment).await.ok().filter(|topics| !topics.is_empty())?;
+        let left = message!("run-mode-plain-topics-left", topics = topics.join(", "));
+        return Some(Message::joined(vec![left, delete(topics.join("|").replace('.', "[.]"))], "\n"));
+    }
     let topics = match probe::topics(bootstrap).await {
         Ok(mut topics) => {
             topics.retain(|topic| topic.ends_with(suffix));
@@ -204,8 +226,7 @@ pub async fn leftovers(bootstrap: &str, suffix: &str) -> Option<Message> {
         }
         Err(_) => message!("run-mode-topics-with-suffix", suffix),
     };
-    let command = format!("steplog topics --bootstrap-server {bootstrap} --delete --topic \".*\\{suffix}\"");
-    let lines = vec![message!("run-mode-topics-left", topics, suffix), message!("run-mode-delete-topics", command)];
+    let lines = vec![message!("run-mode-topics-left", topics, suffix), delete(format!(".*\\{suffix}"))];
     Some(Message::joined(lines, "\n"))
 }
 

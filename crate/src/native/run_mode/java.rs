@@ -8,21 +8,15 @@ use super::processes::{self, Processes};
 use super::progress::Progress;
 use super::{RunError, block_on, proxies};
 use crate::native::shell::Clock;
-use crate::node::Now;
 use crate::runner::Programs;
 use crate::view::java_run::{JavaRun, Print};
-
-fn load(run: &JavaRun, clock: Clock) -> Programs {
-    let Now { mono, wall_ms } = clock.now();
-    run.load(wall_ms.saturating_sub_unsigned(mono.0 / 1000))
-}
 
 /// Runs them on our own nodes, which are started from the binary at `steplog`. Returns them after their end.
 pub(crate) fn on_processes(run: &JavaRun, steplog: &Path, print: Print<'_>) -> Result<Programs, RunError> {
     let progress = Progress::start("starting the nodes");
     block_on(async {
         let clock = Clock::starting_now();
-        let programs = load(run, clock);
+        let programs = run.load(clock.epoch_ms());
         let experiment = programs.experiment().clone();
         let ports = processes::ports(&experiment)?;
         let proxies = proxies(&experiment, |node, role| Some(ports.address(node, role)), clock).await?;
@@ -43,7 +37,7 @@ pub(crate) fn on_cluster(run: &JavaRun, address: &str, print: Print<'_>) -> Resu
     let progress = Progress::start("connecting to the cluster");
     block_on(async {
         let clock = Clock::starting_now();
-        let programs = load(run, clock);
+        let programs = run.load(clock.epoch_ms());
         let experiment = programs.experiment().clone();
         let (mut cluster, mut events) =
             unless_interrupted(ExternalCluster::reach(clock, address, Hooks::default())).await?;

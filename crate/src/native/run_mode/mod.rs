@@ -21,7 +21,7 @@ use crate::native::os;
 use crate::native::proxy::Proxies;
 use crate::native::shell::Clock;
 use crate::node::{Address, Duration, Instant};
-use crate::runner::{Programs, Unfinished};
+use crate::runner::{JavaSetup, Programs, Unfinished};
 use crate::script::Measures;
 use crate::sim::{Fault, ProcessId, Verb};
 
@@ -105,9 +105,9 @@ pub(crate) fn run_processes(
     reject_simulator_faults(&experiment)?;
     reject_unavailable_signals(&experiment)?;
     let progress = Progress::start("starting the nodes");
-    let programs = Programs::new(Arc::clone(&experiment));
     block_on(async {
         let clock = Clock::starting_now();
+        let programs = load(&experiment, seed, clock);
         let ports = processes::ports(&experiment)?;
         let proxies = proxies(&experiment, |node, role| Some(ports.address(node, role)), clock).await?;
         let (mut cluster, mut events) = processes::Processes::start(&experiment, clock, steplog, ports, &proxies)?;
@@ -144,10 +144,11 @@ pub(crate) fn run_on_cluster(
 ) -> Result<Outcome, RunError> {
     reject_simulator_faults(&experiment)?;
     let progress = Progress::start("connecting to the cluster");
-    let suffix = run_suffix();
-    let programs = Programs::new(Arc::clone(&experiment)).with_topic_suffix(&suffix);
+    // A Java program names its topics in its own code.
+    let suffix = if experiment.has_java() { String::new() } else { run_suffix() };
     block_on(async {
         let clock = Clock::starting_now();
+        let programs = load(&experiment, seed, clock).with_topic_suffix(&suffix);
         let connecting = hooks::ExternalCluster::connect(&experiment, clock, address, hooks);
         let (mut cluster, mut events) = director::unless_interrupted(connecting).await?;
         let ran = async {
@@ -157,7 +158,7 @@ pub(crate) fn run_on_cluster(
                 .await
         };
         let ran = director::unless_interrupted(ran).await;
-        match (ran, hooks::leftovers(address, &suffix).await) {
+        match (ran, hooks::leftovers(address, &experiment, &suffix).await) {
             (ran, None) => ran,
             (Ok(mut outcome), Some(leftovers)) => {
                 outcome.ran.remarks.extend(leftovers.to_string().lines().map(str::to_owned));
@@ -166,6 +167,11 @@ pub(crate) fn run_on_cluster(
             (Err(error), Some(leftovers)) => Err(error.with_lines(leftovers)),
         }
     })
+}
+
+fn load(experiment: &Arc<Experiment>, seed: u64, clock: Clock) -> Programs {
+    let setup = JavaSetup { seed, epoch_ms: clock.epoch_ms(), ..JavaSetup::default() };
+    Programs::new(Arc::clone(experiment)).with_java_setup(setup)
 }
 
 async fn proxies(

@@ -23,6 +23,12 @@ impl Clock {
         Now { mono, wall_ms: i64::try_from(since_epoch.as_millis()).unwrap_or(i64::MAX) }
     }
 
+    /// The wall clock at the origin.
+    pub(crate) fn epoch_ms(&self) -> i64 {
+        let Now { mono, wall_ms } = self.now();
+        wall_ms.saturating_sub_unsigned(mono.0 / 1000)
+    }
+
     /// When a timer for `instant` has to fire. A timer further away than a day fires after a day and is then set again.
     pub fn deadline(&self, instant: Instant) -> tokio::time::Instant {
         tokio::time::Instant::from_std(self.origin + timer_offset(instant, self.origin.elapsed()))

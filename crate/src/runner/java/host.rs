@@ -1,7 +1,9 @@
 //! What a Java program reaches during one time slice: the run's output, and Kafka clients.
 
 use super::kafka::{Clients, KafkaCalls};
-use crate::experiment::{Client, ClientKind};
+use super::measured::MeasuredCalls;
+use super::output::Output;
+use crate::experiment::ClientKind;
 use crate::java::{Caller, Data, Exit, Host, Location, Stream};
 use crate::message::{Message, message};
 use crate::node::{CallId, Command};
@@ -14,12 +16,20 @@ const OUTPUT_MAX_MIB: usize = 64;
 /// For all programs of a run. A closed client counts, because it stays a process of the run.
 const CLIENTS_MAX: usize = 500;
 
+/// What a process has in memory outside the machine.
+#[derive(Debug, Clone, Default)]
+pub(super) struct HostState {
+    pub kafka: KafkaCalls,
+    /// Only for a program whose run has facts to check.
+    pub measured: Option<MeasuredCalls>,
+    pub printed_bytes: usize,
+}
+
 pub(super) struct RunHost<'a, 'b> {
     pub cx: &'a mut Context<'b>,
-    pub kafka: &'a mut KafkaCalls,
-    pub printed_bytes: &'a mut usize,
-    /// The file with the program's `main`.
-    pub source: usize,
+    pub state: &'a mut HostState,
+    /// Without it, the caller of the run takes the exact output.
+    pub output: Option<&'a mut Output>,
     /// Why the program must stop. The rest of its time slice has no effect.
     pub failure: Option<Exit>,
 }
@@ -29,58 +39,61 @@ impl Host for RunHost<'_, '_> {
         if self.failure.is_some() {
             return;
         }
-        *self.printed_bytes += text.len();
-        if *self.printed_bytes > OUTPUT_MAX_MIB << 20 {
+        self.state.printed_bytes += text.len();
+        if self.state.printed_bytes > OUTPUT_MAX_MIB << 20 {
             let why = message!("runner-java-output-limit", max = OUTPUT_MAX_MIB);
             self.failure = Some(Exit::Stopped { why, at: None });
-        } else {
-            self.cx.recorder.write(stream, text);
+            return;
         }
+        let Some(output) = &mut self.output else { return self.cx.recorder.write(stream, text) };
+        output.write(stream, text, &mut |line| {
+            if self.state.measured.is_some() {
+                self.cx.print(line.to_owned());
+            }
+        });
     }
 
     fn call(&mut self, method: &str, arguments: Vec<Data>, caller: Caller) -> Data {
         if self.failure.is_some() {
             return Data::Null;
         }
-        let at = caller.line;
-        let mut clients = OwnClients { cx: self.cx, source: self.source };
-        clients.enter(at);
-        self.kafka.call(method, arguments, caller, &mut clients).unwrap_or_else(|why| {
-            self.failure = Some(Exit::Stopped { why, at });
+        enter(caller.line, self.cx);
+        let mut clients = OwnClients { cx: self.cx, measured: self.state.measured.as_mut() };
+        self.state.kafka.call(method, arguments, caller, &mut clients).unwrap_or_else(|why| {
+            self.failure = Some(Exit::Stopped { why, at: caller.line });
             Data::Null
         })
     }
 }
 
-struct OwnClients<'a, 'b> {
-    cx: &'a mut Context<'b>,
-    source: usize,
+/// Later orders belong to that line. One of another file, or of the set-up, keeps the previous line.
+pub(super) fn enter(at: Option<Location>, cx: &mut Context<'_>) {
+    if let Some(at) = at.filter(|at| at.source == 0) {
+        cx.enter_line(at.line.saturating_sub(1));
+    }
 }
 
-impl OwnClients<'_, '_> {
-    /// A call from another file keeps the previous line. Without any, its order would overtake those that have one.
-    fn enter(&mut self, at: Option<Location>) {
-        if let Some(at) = at.filter(|at| at.source == self.source) {
-            self.cx.enter_line(at.line.saturating_sub(1));
-        }
-    }
+struct OwnClients<'a, 'b> {
+    cx: &'a mut Context<'b>,
+    measured: Option<&'a mut MeasuredCalls>,
 }
 
 impl Clients for OwnClients<'_, '_> {
     fn create(&mut self, kind: ClientKind, mut config: BTreeMap<String, String>) -> Result<usize, Message> {
-        let number = self.cx.created_clients() + 1;
-        if number > CLIENTS_MAX {
+        if self.cx.created_clients() >= CLIENTS_MAX {
             return Err(message!("runner-java-client-limit", max = CLIENTS_MAX));
         }
         if kind == ClientKind::Admin {
             // Kafka's default. An experiment's admin client has a shorter one.
             config.entry("request.timeout.ms".to_owned()).or_insert_with(|| "30000".to_owned());
         }
-        self.cx.create_client(Client { name: format!("{}-{number}", kind.name()), kind, config })
+        self.cx.create_client(kind, config)
     }
 
-    fn order(&mut self, client: usize, command: Command, line: Option<Location>) -> CallId {
-        self.enter(line);
-        self.cx.order_to(client, command)
+    fn order(&mut self, client: usize, command: Command) -> CallId {
+        match &mut self.measured {
+            Some(measured) => measured.order(client, command, self.cx),
+            None => self.cx.order_to(client, command),
+        }
     }
 }

@@ -1,179 +1,273 @@
 //! A Java program as a process: it runs the interpreter, and connects it to the run's clock, output and clients.
 //!
-//! An experiment declares the process as a client that never connects ([`JavaProgram::process`]), which gives it a name
-//! for faults and facts. The clients that the program creates are appended to the experiment, and belong to that process.
+//! The client that the experiment declares for it is down until the program creates one of that kind. Its other clients
+//! are appended to the experiment.
 
-#[cfg(not(target_arch = "wasm32"))]
-mod customs;
 mod host;
 mod kafka;
+mod measured;
+mod output;
 
 use std::sync::Arc;
 
-#[cfg(not(target_arch = "wasm32"))]
-pub(crate) use self::customs::customs;
-use self::host::RunHost;
-use self::kafka::KafkaCalls;
+use self::host::{HostState, RunHost};
+use self::output::Output;
 use super::context::Context;
-use super::process::ProcessExit;
 use super::program::{Outline, Position, Program};
-use crate::experiment::{Client, ClientKind, Experiment};
-use crate::java::{Bytecode, Clock, Exit, Location, Machine};
-use crate::message::Message;
+use super::recorder::ProgramNote;
+use crate::experiment::java::executable;
+use crate::experiment::{Client, Experiment};
+use crate::java::{Bytecode, Clock, Exit, Location, Machine, Source, Stream, ThreadState};
+use crate::message::{Message, message};
 use crate::node::{CallId, Duration, Instant, Reply, Rng};
-use crate::ordered::BTreeMap;
+use crate::script::program::JavaProgram;
 
 /// How long the shutdown hooks may take: twice the timeout of a consumer's `close()`.
 pub(crate) const HOOKS_MAX: Duration = Duration::from_ms(60_000);
 
-/// A compiled file that has a `main`. [`Experiment`] cannot gain a field, so it is passed beside one.
-#[derive(Debug, Clone)]
-pub(crate) struct JavaProgram {
-    /// The name of its process.
-    pub name: String,
-    pub code: Arc<Bytecode>,
-    /// The paths of all files that were compiled together, by [`Location::source`].
-    pub paths: Arc<[String]>,
-    /// Which of those has the `main`.
-    pub source: usize,
-}
-
-impl JavaProgram {
-    /// Its entry in [`Experiment::clients`].
-    pub fn process(&self) -> Client {
-        Client { name: self.name.clone(), kind: ClientKind::Raw, config: BTreeMap::new() }
-    }
-
-    /// `file:line: what`
-    fn locate(&self, at: Option<Location>, what: Message) -> Message {
-        let path = self.paths.get(at.as_ref().map_or(self.source, |at| at.source)).unwrap_or(&self.name);
-        let position = at.map_or_else(|| path.clone(), |at| format!("{path}:{}", at.line));
-        Message::joined(vec![Message::verbatim(position), what], ": ")
-    }
-}
+/// How much of its standard error the failure of a program quotes.
+const QUOTED_LINES_MAX: usize = 6;
 
 /// What a run mode supplies to its Java programs.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct JavaSetup {
     pub seed: u64,
     /// The wall clock at [`Instant::ZERO`].
     pub epoch_ms: i64,
-    /// A program that is still running this long after t = 0 gets Ctrl-C.
-    pub until: Option<Duration>,
+    /// Each line ends a time slice, so that the page can step through the lines.
+    pub stops_at_lines: bool,
+    /// The programs are the files of a command line. The caller takes their exact output, and checks no facts.
+    pub is_command: bool,
 }
 
-/// `client` is the index of the program's process.
-pub(super) fn load(program: &JavaProgram, client: usize, setup: JavaSetup) -> Box<dyn Program> {
-    let seeds = Rng::new(setup.seed).fork(&format!("java {client}"));
-    Box::new(Java { program: program.clone(), setup, seeds, jvm: None })
+/// How a process has ended.
+#[derive(Debug, Clone)]
+pub(crate) enum Ending {
+    Exited {
+        /// `None` if it was killed, because its shutdown hooks did not finish.
+        code: Option<i32>,
+        /// It got Ctrl-C at its `stop_at`.
+        is_timed: bool,
+    },
+    /// By the reader.
+    Killed,
+    /// It has reached a limit, or something that is not supported.
+    Stopped { why: Message, at: Option<Location> },
 }
 
 #[derive(Debug, Clone)]
-struct Java {
-    program: JavaProgram,
+pub(crate) struct Java {
     setup: JavaSetup,
-    /// Each start draws one.
-    seeds: Rng,
-    /// `None` before its start and after its end.
-    jvm: Option<Jvm>,
+    source: Arc<JavaProgram>,
+    code: Result<Arc<Bytecode>, Message>,
+    /// The reader has added it. It is no part of the experiment's result.
+    is_added: bool,
+    state: State,
+    /// Of its last start.
+    output: Output,
+}
+
+#[derive(Debug, Clone)]
+enum State {
+    New,
+    StartsAt(Instant),
+    Running(Box<Jvm>),
+    Ended(Ending),
 }
 
 /// What the process has in memory.
 #[derive(Debug, Clone)]
 struct Jvm {
     machine: Machine,
-    kafka: KafkaCalls,
-    printed_bytes: usize,
+    host: HostState,
     /// When it gets Ctrl-C, or after that, when it is killed.
     deadline: Option<Instant>,
     is_interrupted: bool,
-    reached_time_limit: bool,
+    is_timed: bool,
 }
 
 impl Java {
-    /// Its clients are killed with it, so the records that they have not sent are lost. `None` if it did not exit itself.
-    fn end(&mut self, code: Option<i32>, cx: &mut Context<'_>) {
-        let reached_time_limit = self.jvm.take().is_some_and(|jvm| jvm.reached_time_limit);
-        cx.exit_process(ProcessExit { code, reached_time_limit });
+    pub(super) fn new(source: &JavaProgram, client: &Client, setup: JavaSetup, is_added: bool) -> Java {
+        let code = executable(&source.files, &client.config);
+        Java {
+            setup,
+            source: Arc::new(source.clone()),
+            code: code.map_err(|errors| Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n")),
+            is_added,
+            state: State::New,
+            output: Output::default(),
+        }
     }
 
-    fn fail(&mut self, at: Option<Location>, why: Message, cx: &mut Context<'_>) {
-        self.jvm = None;
+    pub fn files(&self) -> &[Source] {
+        &self.source.files
+    }
+
+    pub fn output(&self) -> &Output {
+        &self.output
+    }
+
+    pub fn ending(&self) -> Option<&Ending> {
+        if let State::Ended(ending) = &self.state { Some(ending) } else { None }
+    }
+
+    /// Whether it is running its shutdown hooks.
+    pub fn is_interrupted(&self) -> bool {
+        self.jvm().is_some_and(|jvm| jvm.is_interrupted)
+    }
+
+    pub fn threads(&self) -> Vec<ThreadState> {
+        self.jvm().map_or_else(Vec::new, |jvm| jvm.machine.threads())
+    }
+
+    fn jvm(&self) -> Option<&Jvm> {
+        if let State::Running(jvm) = &self.state { Some(jvm) } else { None }
+    }
+
+    /// A process that is running again after its end starts at once.
+    fn next_run(&self) -> Option<Instant> {
+        match &self.state {
+            State::New | State::Ended(_) => Some(Instant::ZERO),
+            State::StartsAt(at) => Some(*at),
+            State::Running(jvm) => jvm.machine.next_run_us().map(Instant),
+        }
+    }
+
+    /// Each start has its own random numbers.
+    fn start(&mut self, cx: &mut Context<'_>) {
+        let begun = cx.recorder.begun().unwrap_or(cx.now);
+        self.output = Output::default();
+        match &self.code {
+            _ if cx.now < begun + self.source.start_at => self.state = State::StartsAt(begun + self.source.start_at),
+            Err(why) => self.end(Ending::Stopped { why: why.clone(), at: None }, cx),
+            Ok(code) => {
+                let mut seeds = Rng::new(self.setup.seed).fork(&format!("java {} {}", cx.client().name, cx.now.0));
+                let measured = (!self.is_added && !self.setup.is_command).then(Default::default);
+                self.state = State::Running(Box::new(Jvm {
+                    machine: Machine::new(Arc::clone(code), seeds.next_u64(), self.setup.stops_at_lines),
+                    host: HostState { measured, ..HostState::default() },
+                    deadline: self.source.stop_at.map(|stop_at| begun + stop_at).filter(|at| *at >= cx.now),
+                    is_interrupted: false,
+                    is_timed: false,
+                }));
+            }
+        }
+    }
+
+    /// Its clients are killed with it, so the records that they have not sent are lost.
+    fn end(&mut self, ending: Ending, cx: &mut Context<'_>) {
         cx.kill();
-        cx.fail(self.program.locate(at, why));
+        self.note_stop(None, cx);
+        match self.failure(&ending).filter(|_| !self.is_added) {
+            Some(failure) => cx.fail(failure),
+            None => cx.exit(),
+        }
+        self.state = State::Ended(ending);
+    }
+
+    /// Why the ending fails the run, if it does.
+    fn failure(&self, ending: &Ending) -> Option<Message> {
+        match ending {
+            Ending::Stopped { why, at } => {
+                let name = &self.files().get(at.map_or(0, |at| at.source))?.name;
+                let position = at.map_or_else(|| name.clone(), |at| format!("{name}:{}", at.line));
+                Some(Message::joined(vec![Message::verbatim(position), why.clone()], ": "))
+            }
+            Ending::Exited { code: Some(code), is_timed: false } if *code != 0 && !self.setup.is_command => {
+                let errors = self.output.lines().rev().take_while(|(stream, _)| *stream == Stream::Error);
+                let mut lines: Vec<_> =
+                    errors.take(QUOTED_LINES_MAX).map(|(_, line)| Message::verbatim(line)).collect();
+                lines.push(message!("runner-java-exit", code));
+                lines.reverse();
+                Some(Message::joined(lines, "\n"))
+            }
+            _ => None,
+        }
+    }
+
+    fn note_stop(&self, at: Option<Location>, cx: &mut Context<'_>) {
+        if self.setup.stops_at_lines {
+            host::enter(at, cx);
+            cx.note(ProgramNote::Stopped(at));
+        }
     }
 }
 
 impl Program for Java {
     fn is_ready(&self, cx: &Context<'_>) -> bool {
-        self.jvm.as_ref().is_none_or(|jvm| jvm.machine.next_run_us().is_some_and(|us| us <= cx.now.0))
+        self.next_run().is_some_and(|at| at <= cx.now)
     }
 
     /// Runs one time slice.
     fn resume(&mut self, cx: &mut Context<'_>) {
-        let JavaSetup { epoch_ms, until, .. } = self.setup;
-        let Jvm { machine, kafka, printed_bytes, .. } = self.jvm.get_or_insert_with(|| Jvm {
-            machine: Machine::new(Arc::clone(&self.program.code), self.seeds.next_u64()),
-            kafka: KafkaCalls::default(),
-            printed_bytes: 0,
-            deadline: cx.recorder.begun().zip(until).map(|(begun, until)| begun + until),
-            is_interrupted: false,
-            reached_time_limit: false,
-        });
-        let now = Clock { us: cx.now.0, epoch_ms: epoch_ms.saturating_add_unsigned(cx.now.0 / 1000) };
-        let mut host = RunHost { cx, kafka, printed_bytes, source: self.program.source, failure: None };
-        machine.run(now, &mut host);
-        match host.failure.or_else(|| machine.exit().cloned()) {
-            Some(Exit::Code(code)) => self.end(Some(code), cx),
-            Some(Exit::Stopped { why, at }) => self.fail(at, why, cx),
+        let State::Running(jvm) = &mut self.state else { return self.start(cx) };
+        let now = Clock { us: cx.now.0, epoch_ms: self.setup.epoch_ms.saturating_add_unsigned(cx.now.0 / 1000) };
+        let output = (!self.setup.is_command).then_some(&mut self.output);
+        let mut host = RunHost { cx, state: &mut jvm.host, output, failure: None };
+        let line = jvm.machine.run(now, &mut host);
+        let is_timed = jvm.is_timed;
+        match host.failure.or_else(|| jvm.machine.exit().cloned()) {
+            Some(Exit::Code(code)) => self.end(Ending::Exited { code: Some(code), is_timed }, cx),
+            Some(Exit::Stopped { why, at }) => self.end(Ending::Stopped { why, at }, cx),
+            None if line.is_some() => self.note_stop(line, cx),
             None => {}
         }
     }
 
-    fn reply(&mut self, client: usize, call: CallId, reply: &Reply, _: &mut Context<'_>) {
-        if let Some(Jvm { machine, kafka, .. }) = &mut self.jvm {
-            kafka.reply(client, call, reply).into_iter().for_each(|thread| machine.wake(thread));
-        }
+    fn reply(&mut self, client: usize, call: CallId, reply: &Reply, cx: &mut Context<'_>) {
+        let State::Running(jvm) = &mut self.state else { return };
+        jvm.host.measured.iter_mut().for_each(|measured| measured.reply(call, reply, cx));
+        jvm.host.kafka.reply(client, call, reply).into_iter().for_each(|thread| jvm.machine.wake(thread));
     }
 
     fn next_timeout(&self) -> Option<Instant> {
-        let jvm = self.jvm.as_ref()?;
-        jvm.machine.next_run_us().map(Instant).into_iter().chain(jvm.deadline).min()
+        self.next_run().into_iter().chain(self.jvm().and_then(|jvm| jvm.deadline)).min()
     }
 
     fn on_timeout(&mut self, cx: &mut Context<'_>) {
-        let Some(jvm) = self.jvm.as_mut().filter(|jvm| jvm.deadline.is_some_and(|at| at <= cx.now)) else { return };
-        if jvm.is_interrupted {
-            self.end(None, cx);
-        } else {
-            jvm.reached_time_limit = true;
-            self.interrupt(cx);
+        let State::Running(jvm) = &mut self.state else { return };
+        let is_timed = jvm.is_timed;
+        match jvm.deadline {
+            Some(at) if at <= cx.now && jvm.is_interrupted => self.end(Ending::Exited { code: None, is_timed }, cx),
+            Some(at) if at <= cx.now => {
+                jvm.is_timed = true;
+                self.interrupt(cx);
+            }
+            _ => {}
         }
     }
 
     fn interrupt(&mut self, cx: &mut Context<'_>) {
-        if let Some(jvm) = self.jvm.as_mut().filter(|jvm| !jvm.is_interrupted) {
-            (jvm.is_interrupted, jvm.deadline) = (true, Some(cx.now + HOOKS_MAX));
-            jvm.machine.signal();
+        match &mut self.state {
+            State::Running(jvm) if !jvm.is_interrupted => {
+                (jvm.is_interrupted, jvm.deadline) = (true, Some(cx.now + HOOKS_MAX));
+                jvm.machine.signal();
+            }
+            State::New | State::StartsAt(_) => self.end(Ending::Killed, cx),
+            State::Running(_) | State::Ended(_) => {}
         }
     }
 
     fn stop(&mut self) {
-        self.jvm = None;
+        if self.ending().is_none() {
+            self.state = State::Ended(Ending::Killed);
+        }
     }
 
-    fn on_killed(&mut self) {
-        self.jvm = None;
-    }
+    fn on_killed(&mut self) {}
 
     fn on_edited(&mut self, _: &Experiment) {}
 
     fn position(&self) -> Position {
-        Position::default()
+        Position { is_endless: self.is_added && self.jvm().is_some(), ..Position::default() }
     }
 
     fn outline<'a>(&self, _: &'a Experiment) -> Outline<'a> {
         Outline::default()
+    }
+
+    fn as_java(&self) -> Option<&Java> {
+        Some(self)
     }
 
     fn boxed(&self) -> Box<dyn Program> {
@@ -181,6 +275,6 @@ impl Program for Java {
     }
 
     fn clone_bytes(&self) -> usize {
-        self.jvm.as_ref().map_or(0, |jvm| jvm.machine.clone_bytes())
+        self.jvm().map_or(0, |jvm| jvm.machine.clone_bytes())
     }
 }

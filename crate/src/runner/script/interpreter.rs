@@ -45,6 +45,8 @@ impl<'s, 'a> Interpreter<'s, 'a> {
     fn start(&mut self, statement: &StatementKind) -> State {
         let (source, scope, cx) = (self.source, &mut self.script.scope, &mut *self.cx);
         match statement {
+            // No script has it.
+            StatementKind::Java(_) => State::Ready,
             StatementKind::Repeat { .. }
             | StatementKind::ForEachRecord { .. }
             | StatementKind::RepeatUntil { .. }

@@ -30,7 +30,7 @@ use crate::script::program::{Program as Source, StatementKind};
 /// A client's script, before its first line.
 pub(super) fn load(experiment: &Experiment, client: &str) -> Option<Box<dyn Program>> {
     let index = experiment.programs.iter().position(|program| program.client == client)?;
-    Some(Box::new(Script { index, ..Script::default() }))
+    experiment.programs[index].java_source().is_none().then(|| Box::new(Script { index, ..Script::default() }) as _)
 }
 
 #[derive(Debug, Clone, Default)]

@@ -3,6 +3,7 @@
 //! [`Writer`] translates each statement into lines that are shown or hidden. The listing is the shown lines; the complete
 //! program is all lines, with the imports and the helpers of `support.txt` that they use.
 
+pub(crate) use self::source::string as string_literal;
 use super::Program;
 use crate::ordered::BTreeMap;
 use crate::script::{Client, ClientKind, Topic};
@@ -95,7 +96,7 @@ impl Surroundings<'_> {
     }
 
     fn program_of(&self, client: &str) -> Option<&Program> {
-        self.programs.iter().find(|program| program.client == client)
+        self.programs.iter().find(|program| program.client == client && program.java_source().is_none())
     }
 }
 

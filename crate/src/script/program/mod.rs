@@ -14,12 +14,14 @@ use crate::script::question::{QueryKind, Question};
 
 mod blocks;
 mod java;
+mod java_source;
 mod parse;
 pub mod plugins;
 mod statement;
 
-pub(crate) use java::Surroundings;
 pub use java::{JavaLine, JavaListing};
+pub(crate) use java::{Surroundings, string_literal};
+pub use java_source::JavaProgram;
 pub use parse::Announced;
 pub(crate) use parse::{Parsed, STATEMENTS, parse_all};
 use plugins::{Interceptor, PartitionerRules};
@@ -201,6 +203,7 @@ pub enum StatementKind {
         end: u32,
     },
     Workers(WorkersCall),
+    Java(JavaProgram),
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -15,12 +15,14 @@
 //! | `processing-time/CLIENT/MS` | |
 //! | `configure/TARGET/KEY=VALUE` | `client/NAME`, `topic/NAME`, `node/ID` or `brokers` |
 //! | `console/TERMINAL/LINE`, `signal/TERMINAL/SIGNAL` | |
+//! | `run-java/NAME/FILE_NAME/TEXT/SETUP…` | the last three for each file |
 //!
 //! In an argument, `~` is written `~0` and `/` is written `~1`, as in a JSON pointer.
 
 use std::fmt::Display;
 
 use crate::experiment::{Acknowledgement, ClientCommand, Control, NodeCommand, Signal, Target, TransactionControl};
+use crate::java::Source;
 use crate::ordered::BTreeMap;
 
 pub(super) fn write(control: &Control) -> String {
@@ -72,6 +74,10 @@ pub(super) fn write(control: &Control) -> String {
         Control::Console { terminal, line } => add(&[&"console", terminal, line], none),
         Control::Signal { terminal, signal } => add(&[&"signal", terminal, &signal.name()], none),
         Control::StopScenario => add(&[&"stop-scenario"], none),
+        Control::RunJava { name, files } => {
+            add(&[&"run-java", name], none);
+            files.iter().for_each(|file| add(&[&file.name, &file.text, &file.setup], none));
+        }
     }
     let escaped: Vec<String> = arguments.iter().map(|text| text.replace('~', "~0").replace('/', "~1")).collect();
     escaped.join("/")
@@ -138,6 +144,11 @@ pub(super) fn parse(text: &str) -> Option<Control> {
         ["console", terminal, line] => Control::Console { terminal: terminal.parse().ok()?, line: line.into() },
         ["signal", terminal, signal] => {
             Control::Signal { terminal: terminal.parse().ok()?, signal: Signal::named(signal)? }
+        }
+        ["run-java", name, ref parts @ ..] => {
+            let (files, []) = parts.as_chunks() else { return None };
+            let files = files.iter().map(|&[name, text, setup]| Source::new(name.into(), text, setup)).collect();
+            Control::RunJava { name: name.into(), files }
         }
         _ => return None,
     })

@@ -33,9 +33,12 @@ impl<'a> Observer<'a> {
         let Some(history) = self.history.clients.get(client) else { return Vec::new() };
         let instance_id = self.config(client).remove("group.instance.id");
         let mut members = self.group_of(client).into_iter().flat_map(|group| &group.members);
+        // Two Java programs have the same default `client.id`, by which the history finds a member.
+        let lab = self.snapshot.lab;
+        let own = lab.consumer_state(client).filter(|_| lab.programs().is_started_by_program(client));
+        let member_id = own.map_or_else(|| history.member_id.clone(), |own| own.member_id);
         let member = members.find(|member| {
-            history.member_id.as_ref() == Some(&member.id)
-                || (instance_id.is_some() && member.instance_id == instance_id)
+            member_id.as_ref() == Some(&member.id) || (instance_id.is_some() && member.instance_id == instance_id)
         });
         let Some(member) = member else { return history.assigned.clone() };
         member.assignment.iter().filter(|partition| !history.revoked.contains(partition)).cloned().collect()

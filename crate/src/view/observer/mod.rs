@@ -5,11 +5,13 @@
 //! | `history` | state accumulated from past events |
 //! | `logs` | the replicas' logs, and which records are lost, duplicated, reordered or aborted |
 //! | `consumption` | which records are processed, repeated or skipped |
+//! | `idle` | why a consumer has nothing to read |
 //! | `functions` | the values of narration functions |
 
 pub(super) mod consumption;
 mod functions;
 pub(super) mod history;
+mod idle;
 pub(super) mod logs;
 
 use std::cell::OnceCell;
@@ -91,6 +93,10 @@ impl<'a> Observer<'a> {
 
     pub fn client_status(&self, client: usize) -> Status {
         let lab = self.snapshot.lab;
+        let process = lab.clients().get(client).filter(|process| !lab.world().runs(**process).is_empty());
+        if process.is_none() && lab.programs().is_started_by_program(client) {
+            return Status::Idle;
+        }
         let is_down =
             lab.clients().get(client).is_some_and(|process| lab.world().state(*process) == ProcessState::Down);
         // A run ends with its programs, so before the kill if the last of them ends with `crash`.

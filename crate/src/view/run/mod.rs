@@ -11,7 +11,7 @@ mod recording;
 mod samples;
 
 pub(crate) use actions::{Intervention, Placement};
-pub(super) use recording::{Processing, Recording};
+pub(super) use recording::{JavaNote, Processing, Recording};
 pub(super) use samples::Sample;
 
 use std::cell::{OnceCell, RefCell};
@@ -133,6 +133,7 @@ impl Run {
         let lab = self.recording.frontier();
         self.builder.is_live = self.is_live();
         self.builder.observe(event, lab, &self.recording, self.recording.processing(ordinal));
+        self.builder.observe_java(self.recording.java_notes(ordinal));
         self.history.add(event, lab, &self.recording);
         if let Some(taken) = self.taken.last_mut() {
             taken.observe(event);

@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 
 use crate::lab::{Action, Lab};
 use crate::node::{EventId, Instant};
-use crate::runner::ProcessedRecord;
+use crate::runner::{ProcessedRecord, ProgramNote};
 use crate::sim::{Event, Events, NoTrace, ReplayDiverged, Replayable, Trace};
 
 /// A replay compares its state hash with the first run's every so many events.
@@ -20,6 +20,15 @@ pub(crate) struct Processing {
     pub client: usize,
     pub group: Option<String>,
     pub records: Vec<ProcessedRecord>,
+}
+
+/// What a Java program did during an event.
+#[derive(Debug, Clone)]
+pub(in crate::view) struct JavaNote {
+    pub event: u64,
+    /// The program's client.
+    pub owner: usize,
+    pub note: ProgramNote,
 }
 
 /// A point between events and actions.
@@ -53,6 +62,7 @@ pub(in crate::view) struct Recording {
     /// Consecutive, up to the frontier.
     events: VecDeque<Event>,
     processing: Vec<Processing>,
+    java_notes: Vec<JavaNote>,
     /// By client: how many records its program has processed at the frontier.
     processed_counts: Vec<usize>,
     actions: Vec<RecordedAction>,
@@ -76,12 +86,18 @@ impl Trace for VecDeque<Event> {
     }
 }
 
+fn last_notes(lab: &Lab) -> impl Iterator<Item = JavaNote> {
+    let event = lab.next_ordinal().saturating_sub(1);
+    lab.programs().notes().iter().cloned().map(move |(owner, note)| JavaNote { event, owner, note })
+}
+
 impl Recording {
     /// `events` are those that led to `lab`.
     pub fn new(lab: Lab, events: Vec<Event>) -> Recording {
         Recording {
             events: events.into(),
             processing: Vec::new(),
+            java_notes: last_notes(&lab).collect(),
             processed_counts: Vec::new(),
             actions: Vec::new(),
             keyframes: VecDeque::from([State { lab: lab.clone(), actions: 0 }]),
@@ -146,6 +162,11 @@ impl Recording {
         &from[..from.partition_point(|processing| processing.event == ordinal)]
     }
 
+    pub fn java_notes(&self, ordinal: u64) -> &[JavaNote] {
+        let from = &self.java_notes[self.java_notes.partition_point(|note| note.event < ordinal)..];
+        &from[..from.partition_point(|note| note.event == ordinal)]
+    }
+
     /// Whether, before this event, the reader has taken direct control of the cluster.
     pub fn has_direct_control(&self, ordinal: u64) -> bool {
         let mut earlier = self.actions.iter().take_while(|taken| taken.ordinal <= ordinal);
@@ -187,6 +208,7 @@ impl Recording {
         if computed.is_multiple_of(CHECK_EVERY) {
             self.checks.push((computed, lab.state_hash()));
         }
+        self.java_notes.extend(last_notes(lab));
         self.processed_counts.resize(lab.clients().len(), 0);
         for (client, count) in self.processed_counts.iter_mut().enumerate() {
             let total = lab.programs().processed_count(client);
@@ -297,6 +319,7 @@ impl Recording {
         let lab = self.replay(previous).0.lab;
         self.events.truncate((ordinal - self.first_stored()) as usize);
         self.processing.retain(|processing| processing.event < ordinal);
+        self.java_notes.retain(|note| note.event < ordinal);
         self.processed_counts = (0..lab.clients().len()).map(|client| lab.programs().processed_count(client)).collect();
         self.actions.truncate(actions);
         self.keyframes.retain(|keyframe| keyframe.lab.next_ordinal() <= ordinal);
@@ -322,6 +345,7 @@ impl Recording {
         self.keyframes.retain(|keyframe| keyframe.lab.next_ordinal() >= ordinal);
         self.events.drain(..first_event.saturating_sub(self.first_stored()) as usize);
         self.processing.retain(|processing| processing.event >= ordinal);
+        self.java_notes.retain(|note| note.event >= ordinal);
         self.checks.retain(|(at, _)| *at > ordinal);
         if self.position.ordinal < ordinal {
             self.position = self.earliest();

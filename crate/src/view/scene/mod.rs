@@ -82,15 +82,29 @@ impl Observer<'_> {
         Outcome { counters: counters.collect(), totals: self.totals(&self.drawn_clients(presentation)) }
     }
 
-    /// The lesson's. A live run adds every other client that is not an admin client.
+    /// The lesson's, with those that their Java programs have created. A live run adds every other client that is not an
+    /// admin client.
     fn drawn_clients(&self, presentation: &Presentation) -> Vec<usize> {
-        let clients = &self.snapshot.lab.experiment().clients;
+        let (clients, programs) = (&self.snapshot.lab.experiment().clients, self.snapshot.lab.programs());
         let listed =
             presentation.clients.iter().filter_map(|name| clients.iter().position(|client| client.name == *name));
-        let others = clients.iter().enumerate().filter(|(_, client)| {
-            self.snapshot.is_live() && client.kind != ClientKind::Admin && !presentation.clients.contains(&client.name)
+        let others = clients.iter().enumerate().filter(|(index, client)| {
+            let is_shown = self.snapshot.is_live() || presentation.clients.contains(programs.declared_name(*index));
+            is_shown && client.kind != ClientKind::Admin && !presentation.clients.contains(&client.name)
         });
-        listed.chain(others.map(|(index, _)| index)).collect()
+        listed.chain(others.map(|(index, _)| index).filter(|client| !self.is_replaced(*client))).collect()
+    }
+
+    /// Whether a Java program has ended this further client and created another of its kind. A program that does so for
+    /// each record would fill the picture.
+    fn is_replaced(&self, client: usize) -> bool {
+        let (clients, programs) = (&self.snapshot.lab.experiment().clients, self.snapshot.lab.programs());
+        let is_successor = |later: usize| {
+            (programs.owner_of(later), clients[later].kind) == (programs.owner_of(client), clients[client].kind)
+        };
+        programs.owner_of(client) != client
+            && matches!(self.client_status(client), Status::Closed | Status::Crashed)
+            && (client + 1..clients.len()).any(is_successor)
     }
 
     fn nodes(&self) -> Vec<NodeView> {

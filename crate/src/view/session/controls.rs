@@ -75,6 +75,9 @@ pub struct ClientControls {
     /// Of a share consumer that the reader has added.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub acknowledgement: Option<Acknowledgement>,
+    /// The name of the Java program that has created it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    java_program: Option<String>,
     /// Those that its program sends to or reads.
     pub topics: Vec<String>,
     pub config: Vec<(String, String)>,
@@ -152,6 +155,7 @@ fn client_controls(lab: &Lab, index: usize, client: &Client) -> Option<ClientCon
         stream: programs.stream_of(index),
         acknowledgement: lab.acknowledgement_of(&client.name),
         processing_ms: programs.processing_time(index).map(|time| time.as_ms()),
+        java_program: programs.is_started_by_program(index).then(|| programs.declared_name(index).clone()),
         topics: lab.experiment().program_of(&client.name).map(|program| program.topics()).unwrap_or_default(),
         config: lab.config_of(client).into_iter().collect(),
     })

@@ -99,6 +99,10 @@ pub struct ClientInfo {
     pub kind: ClientRole,
     pub drawn: bool,
     pub has_program: bool,
+    /// Whether that program is Java.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    is_java: bool,
     /// With the reader's changes, but without those of `restart` statements.
     pub config: Vec<(String, String)>,
 }
@@ -176,7 +180,7 @@ impl Session {
                 question: opening.question.clone(),
                 asks: opening.asks.clone(),
             }),
-            has_output: experiment.programs.iter().any(prints),
+            has_output: experiment.has_java() || experiment.programs.iter().any(prints),
             has_chart: !presentation.bars.is_empty(),
             run_modes: experiment.places.iter().map(|mode| mode.name().to_owned()).collect(),
             clients: clients.map(|client| self.client_info(client)).collect(),
@@ -209,6 +213,7 @@ impl Session {
             kind: client.kind.into(),
             drawn: self.is_drawn(client),
             has_program: self.replay.experiment().program_of(&client.name).is_some(),
+            is_java: self.replay.experiment().java_program(&client.name).is_some(),
             config: pairs(&config),
         }
     }

@@ -107,7 +107,8 @@ impl Session {
                 // The host's own clients only set up and inspect the cluster, unless they produce.
                 Some(_) => story.records.iter().any(|record| record.lane == index),
                 None => {
-                    run.is_live() || lane.client.is_none() || self.variant().presentation.clients.contains(&lane.name)
+                    let name = lane.client.map(|client| run.frontier().programs().declared_name(client));
+                    run.is_live() || name.is_none_or(|name| self.variant().presentation.clients.contains(name))
                 }
             },
             spans: spans[index],

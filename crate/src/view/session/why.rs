@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
-use crate::sim::Verb;
+use crate::sim::{EventKind, Verb};
 use crate::view::WhyKind;
 use crate::view::observer::history::Sender;
 use crate::view::released::Numbers;
@@ -67,6 +67,18 @@ pub struct WhyStep {
     /// The name of a real client's card. Several cards can share a lane.
     #[serde(skip_serializing_if = "Option::is_none")]
     client: Option<String>,
+    /// For a call of a Java program: the program's name, and the line from 1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    java_line: Option<(String, u32)>,
+}
+
+/// The event of a line is the cause of its call.
+fn java_line(run: &Run, event: u64) -> Option<(String, u32)> {
+    let EventKind::Line { program, line } = run.event(run.event(event)?.cause?.event.ordinal)?.what else {
+        return None;
+    };
+    let programs = run.frontier().programs();
+    programs.java(program as usize).map(|_| (programs.declared_name(program as usize).clone(), line + 1))
 }
 
 fn step(run: &Run, Link { event, at, lane, what, frame }: Link) -> WhyStep {
@@ -89,6 +101,7 @@ fn step(run: &Run, Link { event, at, lane, what, frame }: Link) -> WhyStep {
         frame,
         partition: partition.map(|shown| format!("{}-{}", shown.topic, shown.partition)),
         client: None,
+        java_line: java_line(run, event),
     }
 }
 

@@ -42,7 +42,7 @@ pub(super) fn servers(lab: &Lab) -> impl Iterator<Item = (i32, &Server<MemoryDis
 }
 
 /// Of the brokers that consider themselves the partition's leader, the one with the highest leader epoch.
-fn latest_leader<'a>(lab: &'a Lab, topic: &str, partition: i32) -> Option<(i32, PartitionEnds<'a>)> {
+pub(super) fn latest_leader<'a>(lab: &'a Lab, topic: &str, partition: i32) -> Option<(i32, PartitionEnds<'a>)> {
     servers(lab)
         .filter_map(|(node, server)| Some((node, server.partition_ends(topic, partition)?)))
         .filter(|(node, ends)| ends.registration.leader == *node)

@@ -7,13 +7,14 @@ use super::coordination::Labeler;
 use super::frames::FrameState;
 use super::records::RecordIndex;
 use super::topology::PartitionState;
-use super::{LineChange, Story, since};
+use super::{LineChange, Stop, Story, since};
 use crate::experiment::Experiment;
 use crate::lab::Lab;
 use crate::node::{Instant, TopicPartition};
 use crate::ordered::BTreeMap;
+use crate::runner::ProgramNote;
 use crate::sim::{Event, EventKind, Events, Frames, Invariants, ProcessId};
-use crate::view::run::Processing;
+use crate::view::run::{JavaNote, Processing};
 
 /// Further violations of invariants are not listed.
 const VIOLATIONS_MAX: usize = 1_000;
@@ -42,6 +43,8 @@ pub(crate) struct StoryBuilder {
     pub(super) paused: Vec<usize>,
     /// By client: the event of its first call.
     pub(super) first_calls: BTreeMap<usize, u64>,
+    /// By client: the settings with which a Java program has created it last.
+    pub(super) created_configs: BTreeMap<usize, BTreeMap<String, String>>,
     pub(super) records: RecordIndex,
     pub(super) rows: FrameState,
     pub(super) labeler: Labeler,
@@ -64,6 +67,7 @@ impl StoryBuilder {
             partitions: Vec::new(),
             paused: Vec::new(),
             first_calls: BTreeMap::new(),
+            created_configs: BTreeMap::new(),
             records: RecordIndex::default(),
             rows: FrameState::default(),
             labeler: Labeler::default(),
@@ -98,6 +102,16 @@ impl StoryBuilder {
         }
     }
 
+    /// Adds what the Java programs did during the last event.
+    pub(in crate::view) fn observe_java(&mut self, notes: &[JavaNote]) {
+        for JavaNote { event, owner, note } in notes.iter().cloned() {
+            match note {
+                ProgramNote::Stopped(at) => self.story.stops.push(Stop { event, client: owner, at }),
+                ProgramNote::Created { client, config } => _ = self.created_configs.insert(client, config),
+            }
+        }
+    }
+
     pub(super) fn at(&self, event: &Event) -> i64 {
         since(self.begun, event.at)
     }
@@ -111,10 +125,11 @@ impl StoryBuilder {
         self.story.lanes.get(lane)?.client
     }
 
-    /// Whether the process is a client for which the experiment sets this key.
+    /// Whether the process is a client for which the experiment or a Java program sets this key.
     pub(super) fn sets(&self, process: ProcessId, key: &str) -> bool {
-        let client = self.lane(process).and_then(|lane| self.experiment.clients.get(self.client(lane)?));
-        client.is_some_and(|client| client.config.contains_key(key))
+        let Some(client) = self.lane(process).and_then(|lane| self.client(lane)) else { return false };
+        let declared = || Some(&self.experiment.clients.get(client)?.config);
+        self.created_configs.get(&client).or_else(declared).is_some_and(|config| config.contains_key(key))
     }
 
     /// Whether the lane is a client that its program had not called by this event. All its traffic is background.

@@ -78,6 +78,7 @@ impl Story {
         self.writes.retain(|(_, frame)| *frame < counts.frames);
         self.mark_partitions.retain(|(mark, _)| *mark < counts.marks);
         self.decisions.retain(|decision| decision.event < ordinal);
+        self.stops.retain(|stop| stop.event < ordinal);
         self.broken.retain(|violation| violation.event.ordinal < ordinal);
         self.violation_times.truncate(self.broken.len());
         self.lines.retain(|_, lines| {
@@ -120,6 +121,7 @@ impl Story {
         self.writes.retain(|(_, frame)| *frame >= counts.frames);
         self.mark_partitions.retain(|(mark, _)| *mark >= counts.marks);
         self.decisions.retain(|decision| decision.event >= ordinal);
+        self.stops.retain(|stop| stop.event >= ordinal);
         for lines in self.lines.values_mut() {
             lines.retain(|change| change.event >= ordinal);
         }

@@ -30,6 +30,7 @@ use std::collections::BinaryHeap;
 use std::ops::Range;
 
 use super::Mark;
+use crate::java::Location;
 use crate::node::Instant;
 use crate::ordered::BTreeMap;
 use crate::sim::{Cause, InvariantViolation, ProcessId, WriteId};
@@ -80,6 +81,16 @@ pub struct LineChange {
     pub line: u32,
 }
 
+/// A position at which stepping through a Java program stops.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Stop {
+    pub event: u64,
+    /// The program's client.
+    pub client: usize,
+    /// The line that a thread is about to execute. `None` at the program's end.
+    pub at: Option<Location>,
+}
+
 /// A run, from its warm-up to its last computed event. Instants are microseconds since t = 0.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Story {
@@ -104,6 +115,8 @@ pub struct Story {
     pub calls: BTreeMap<usize, Vec<(u64, Option<u64>)>>,
     pub start: i64,
     pub end: i64,
+    /// By event.
+    pub(super) stops: Vec<Stop>,
     /// The ordinals of its events.
     events: Range<u64>,
     /// The frame id of each write, sorted by write.

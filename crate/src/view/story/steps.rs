@@ -46,7 +46,12 @@ impl Story {
                 (near.saturating_sub(2)..=near).filter(|event| self.events.contains(event)).for_each(visit);
             }
             StepKind::Frame => frames.for_each(visit),
-            StepKind::Line => self.lines.values().flatten().map(|change| change.event).for_each(visit),
+            StepKind::Line => {
+                let scripts =
+                    self.lines.iter().filter(|(client, _)| self.stops.iter().all(|stop| stop.client != **client));
+                let changes = scripts.flat_map(|(_, lines)| lines).map(|change| change.event);
+                changes.chain(self.stops.iter().map(|stop| stop.event)).for_each(visit);
+            }
             StepKind::Moment => marks.filter(|mark| mark.kind.is_moment()).map(|mark| mark.event).for_each(visit),
         }
     }

@@ -12,7 +12,7 @@ use std::collections::VecDeque;
 
 use self::data::{Arguments, IntoData, list};
 use crate::experiment::ClientKind;
-use crate::java::{Caller, Data, Location};
+use crate::java::{Caller, Data};
 use crate::message::{Message, message};
 use crate::node::{CallId, Command, Duration, ExtendedCommand, FetchedBatch, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -21,7 +21,7 @@ use crate::ordered::{BTreeMap, BTreeSet};
 pub(super) trait Clients {
     /// Starts a client, which accepts orders at once. `config` is valid, and lacks `bootstrap.servers`.
     fn create(&mut self, kind: ClientKind, config: BTreeMap<String, String>) -> Result<usize, Message>;
-    fn order(&mut self, client: usize, command: Command, line: Option<Location>) -> CallId;
+    fn order(&mut self, client: usize, command: Command) -> CallId;
 }
 
 #[derive(Debug, Clone, Default)]
@@ -75,7 +75,7 @@ impl KafkaCalls {
                 if let Some(timeout) = timeout {
                     command = Command::Extended(ExtendedCommand::WithTimeout { timeout, command: Box::new(command) });
                 }
-                Ok(clients.order(client, command, caller.line).into_data())
+                Ok(clients.order(client, command).into_data())
             }
             "take" => {
                 let mailbox = self.mailboxes.entry(arguments.take()?).or_default();

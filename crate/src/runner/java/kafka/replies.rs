@@ -77,7 +77,11 @@ into_data! {
     it: OffsetAndMetadata => list![it.offset, it.leader_epoch, it.metadata];
     it: OffsetAndTimestamp => list![it.offset, it.leader_epoch, it.timestamp];
     it: GroupMetadata => list![it.group_id, it.generation_id, it.member_id, it.group_instance_id];
-    it: RebalanceEvent => Data::Text(format!("{it:?}"));
+    it: RebalanceEvent => match it {
+        RebalanceEvent::Assigned => "Assigned",
+        RebalanceEvent::Revoked => "Revoked",
+        RebalanceEvent::Lost => "Lost",
+    }.into_data();
     it: Uuid => Data::Bytes(it.0.to_vec());
     it: ClusterNode => list![it.id, it.address.host, i32::from(it.address.port)];
     it: ClusterMetadata => list![it.version.map(i64::from), it.cluster_id, it.controller, it.brokers, it.topics];

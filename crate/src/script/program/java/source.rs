@@ -21,7 +21,7 @@ pub(super) struct Line {
     pub is_preamble: bool,
 }
 
-pub(super) fn string(text: &str) -> String {
+pub(crate) fn string(text: &str) -> String {
     let mut literal = String::from('"');
     for c in text.chars() {
         match c {

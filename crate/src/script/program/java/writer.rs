@@ -140,6 +140,8 @@ impl<'a> Writer<'a> {
     pub fn statement(&mut self, step: &Step) {
         let scope = self.scope();
         match &step.what {
+            // No script has it.
+            StatementKind::Java(_) => {}
             StatementKind::Repeat { .. } | StatementKind::ForEachRecord { .. } | StatementKind::RepeatUntil { .. } => {
                 self.open_loop(step)
             }

@@ -176,10 +176,15 @@ impl History {
     /// Adds the clients up to this one.
     pub(super) fn add_clients(&mut self, lab: &Lab, last: usize) {
         for client in lab.experiment().clients.iter().take(last + 1).skip(self.clients.len()) {
-            let client_id = client.config.get("client.id").unwrap_or(&client.name).clone();
-            let acks_all = acks(&client.config) == "all";
-            self.clients.push(ClientHistory { client_id, acks_all, ..ClientHistory::default() });
+            self.clients.push(ClientHistory { client_id: client.name.clone(), ..ClientHistory::default() });
+            self.configure(self.clients.len() - 1, &client.config);
         }
+    }
+
+    pub(super) fn configure(&mut self, client: usize, config: &BTreeMap<String, String>) {
+        let Some(client) = self.clients.get_mut(client) else { return };
+        client.acks_all = acks(config) == "all";
+        config.get("client.id").into_iter().for_each(|id| client.client_id.clone_from(id));
     }
 
     pub(super) fn restart(&mut self, client: usize) {

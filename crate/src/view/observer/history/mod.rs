@@ -22,10 +22,11 @@ use self::terminals::TerminalHistory;
 use crate::lab::Lab;
 use crate::node::{EffectKind, Input, Note, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
+use crate::runner::ProgramNote;
 use crate::sim::{Event, EventKind, Fault, FrameAction, LostWhy, ProcessId, WriteId};
 use crate::view::Status;
 use crate::view::fault::Appearance;
-use crate::view::run::Recording;
+use crate::view::run::{JavaNote, Recording};
 
 /// A live run is summarized once it has sent, appended and received more records than this in all.
 const DETAILED_RECORDS_MAX: u64 = 2_000;
@@ -112,6 +113,12 @@ impl History {
         for processing in recording.processing(event.id.ordinal) {
             self.add_clients(lab, processing.client);
             self.add_processed(processing);
+        }
+        for JavaNote { note, .. } in recording.java_notes(event.id.ordinal) {
+            if let ProgramNote::Created { client, config } = note {
+                self.add_clients(lab, *client);
+                self.configure(*client, config);
+            }
         }
     }
 

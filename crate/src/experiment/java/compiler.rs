@@ -1,0 +1,109 @@
+//! Compiles listings with the class library and a Kafka application's customary names.
+//!
+//! Results are cached, because a replay executes the control that started a program again.
+
+use std::cell::{Cell, OnceCell, RefCell};
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use super::customs::customs;
+use crate::experiment::ClientKind;
+use crate::java::{Bytecode, CompileError, Completion, Library, Source};
+use crate::message::{Message, message};
+use crate::ordered::BTreeMap;
+
+/// More than a chapter has listings.
+const CACHED_MAX: usize = 48;
+
+/// In the order in which a program with several clients is named after one.
+const CLIENT_CLASSES: [(&str, ClientKind); 3] = [
+    ("org.apache.kafka.clients.consumer.KafkaConsumer", ClientKind::Consumer),
+    ("org.apache.kafka.clients.consumer.KafkaShareConsumer", ClientKind::ShareConsumer),
+    ("org.apache.kafka.clients.producer.KafkaProducer", ClientKind::Producer),
+];
+
+type Config = BTreeMap<String, String>;
+type Compiled = Result<Arc<Compilation>, Vec<CompileError>>;
+
+thread_local! {
+    static LIBRARY: OnceCell<Library> = const { OnceCell::new() };
+    /// The newest first.
+    static CACHE: RefCell<VecDeque<(Vec<Source>, Config, Compiled)>> = const { RefCell::new(VecDeque::new()) };
+}
+
+pub(crate) struct Compilation {
+    /// `None` if the first listing has neither a `main` nor statements.
+    pub code: Option<Arc<Bytecode>>,
+    /// Each listing as a file that javac accepts.
+    pub files: Vec<Source>,
+    takes_config: bool,
+}
+
+fn with_library<T>(read: impl FnOnce(&Library) -> T) -> Result<T, Message> {
+    LIBRARY.with(|cell| match cell.get() {
+        Some(library) => Ok(read(library)),
+        None => {
+            let files = crate::java_library::files().ok_or_else(|| message!("file-java-no-library"))?;
+            let library = Library::parse(files.iter().map(|(name, text)| (name.as_str(), text.as_str())))?;
+            Ok(read(cell.get_or_init(|| library)))
+        }
+    })
+}
+
+fn at_start(message: Message) -> Vec<CompileError> {
+    vec![CompileError { source: 0, line: 1, column: 1, message, correction: None }]
+}
+
+/// The first file is the program. The customary `props` have `config`.
+pub(crate) fn compile(files: &[Source], config: &Config) -> Compiled {
+    let cached = CACHE.with_borrow(|cache| {
+        cache.iter().find(|(of, with, _)| of == files && with == config).map(|(.., compiled)| compiled.clone())
+    });
+    if let Some(compiled) = cached {
+        return compiled;
+    }
+    let takes_config = Cell::new(false);
+    let compiled = with_library(|library| library.compile(files, &|outline| customs(outline, config, &takes_config)));
+    let compiled = compiled.map_err(at_start)?.map(|compiled| {
+        let (code, takes_config) = (compiled.code.map(Arc::new), takes_config.get());
+        Arc::new(Compilation { code, files: compiled.files, takes_config })
+    });
+    CACHE.with_borrow_mut(|cache| {
+        cache.truncate(CACHED_MAX - 1);
+        cache.push_front((files.to_vec(), config.clone(), compiled.clone()));
+    });
+    compiled
+}
+
+/// As [`compile`], for a program that is to run.
+pub(crate) fn executable(files: &[Source], config: &Config) -> Result<Arc<Bytecode>, Vec<CompileError>> {
+    let compiled = compile(files, config)?;
+    match config.keys().next() {
+        Some(key) if !compiled.takes_config => Err(at_start(message!("file-java-ignores-config", key))),
+        _ => compiled.code.clone().ok_or_else(|| at_start(message!("file-java-no-main"))),
+    }
+}
+
+/// What a program is drawn as. One without a producer or consumer counts as an admin client.
+pub(crate) fn kind_of(code: &Bytecode) -> ClientKind {
+    CLIENT_CLASSES.into_iter().find(|(class, _)| code.instantiates(class)).map_or(ClientKind::Admin, |(_, kind)| kind)
+}
+
+/// What an editor offers at a UTF-16 offset of the first file.
+pub(crate) fn completions(files: &[Source], offset: usize) -> Vec<Completion> {
+    let (config, takes_config) = (Config::new(), Cell::default());
+    let found = with_library(|library| library.complete(files, &|of| customs(of, &config, &takes_config), offset));
+    found.unwrap_or_default()
+}
+
+/// The classes that a program can name, by package.
+#[cfg(not(target_arch = "wasm32"))]
+pub(crate) fn library_classes() -> Result<BTreeMap<String, crate::ordered::BTreeSet<String>>, Message> {
+    with_library(|library| {
+        let mut packages: BTreeMap<_, crate::ordered::BTreeSet<_>> = BTreeMap::new();
+        for (package, class) in library.public_classes() {
+            packages.entry(package.to_owned()).or_default().insert(class.to_owned());
+        }
+        packages
+    })
+}

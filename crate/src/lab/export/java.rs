@@ -1,0 +1,70 @@
+//! The Java programs that the reader has run. Each start becomes a client of its own, with `start_at` and `stop_at`.
+
+use super::{Export, free_name};
+use crate::experiment::{Client, ClientCommand};
+use crate::java::Source;
+use crate::node::Duration;
+use crate::ordered::BTreeMap;
+use crate::script::program::JavaProgram;
+
+/// One start of a program.
+pub(super) struct JavaStart {
+    /// In the run.
+    name: String,
+    client: Client,
+    program: JavaProgram,
+}
+
+impl Export<'_> {
+    /// The error describes what the file cannot express.
+    pub(super) fn run_java(&mut self, at: Duration, name: &str, files: Vec<Source>) -> Result<(), String> {
+        let what = || format!("run {name} again");
+        if self.experiment.client(name).is_some() {
+            return Err(what());
+        }
+        self.stop_java(at, Some(name));
+        let is_taken = |new: &str| {
+            self.java.iter().any(|start| start.client.name == new)
+                || new != name && self.lab.experiment().client(new).is_some()
+        };
+        let client = Client::for_java(&free_name(name, is_taken), &files, &BTreeMap::new()).map_err(|_| what())?;
+        self.java.push(JavaStart {
+            name: name.to_owned(),
+            client,
+            program: JavaProgram { files, start_at: at, stop_at: None },
+        });
+        Ok(())
+    }
+
+    /// The name of the Java program that has this client.
+    pub(super) fn java_owner(&self, client: &str) -> Option<String> {
+        let (clients, programs) = (&self.lab.experiment().clients, self.lab.programs());
+        let owner = programs.owner_of(clients.iter().position(|known| known.name == client)?);
+        programs.java(owner).map(|_| clients[owner].name.clone())
+    }
+
+    pub(super) fn command_java(&mut self, at: Duration, name: &str, command: ClientCommand) -> Result<(), String> {
+        let last = self.java.iter().rfind(|start| start.name == name).ok_or(format!("{} {name}", command.name()))?;
+        if command == ClientCommand::Restart {
+            return self.run_java(at, name, last.program.files.clone());
+        }
+        self.stop_java(at, Some(name));
+        if command == ClientCommand::Crash { Err(format!("crash {name}, which gets Ctrl-C instead")) } else { Ok(()) }
+    }
+
+    /// Without a name, every program.
+    fn stop_java(&mut self, at: Duration, name: Option<&str>) {
+        for JavaStart { program, .. } in self.java.iter_mut().filter(|start| name.is_none_or(|name| start.name == name))
+        {
+            program.stop_at.get_or_insert(at.max(program.start_at + Duration::from_us(1)));
+        }
+    }
+
+    pub(super) fn add_java(&mut self, end: Duration) {
+        self.stop_java(end, None);
+        for JavaStart { client, program, .. } in self.java.drain(..) {
+            self.experiment.programs.push(program.into_program(&client.name));
+            self.experiment.clients.push(client);
+        }
+    }
+}

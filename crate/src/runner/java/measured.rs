@@ -1,0 +1,47 @@
+//! Adds the sends and polls of an experiment's Java program to the run's measures, as a script's are.
+
+use crate::node::{CallId, Command, Reply};
+use crate::ordered::BTreeMap;
+use crate::runner::context::Context;
+use crate::script::identity::identifying_value;
+use crate::script::{Acked, Thrown};
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct MeasuredCalls {
+    /// The ids of the sends that have no result yet.
+    sends: BTreeMap<CallId, usize>,
+}
+
+impl MeasuredCalls {
+    /// Gives the command to a client of the program.
+    pub fn order(&mut self, client: usize, command: Command, cx: &mut Context<'_>) -> CallId {
+        let Command::Send(record) = &command else { return cx.order_to(client, command) };
+        let value = identifying_value("", record.key.as_deref(), record.value.as_deref());
+        let id = cx.recorder.add_send(cx.now, &cx.client().name, &record.topic, value);
+        let call = cx.order_to(client, command);
+        self.sends.insert(call, id);
+        call
+    }
+
+    pub fn reply(&mut self, call: CallId, reply: &Reply, cx: &mut Context<'_>) {
+        let result = match reply {
+            Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
+                return cx.recorder.add_polled(records, cx.suffix);
+            }
+            Reply::Returned => {
+                return self.sends.get(&call).into_iter().for_each(|id| cx.recorder.send_returned(cx.now, *id));
+            }
+            Reply::Acked(metadata) => {
+                let (partition, offset) = (metadata.partition.partition, metadata.offset);
+                Ok(Acked { partition, offset, timestamp: metadata.timestamp })
+            }
+            Reply::Failed(exception) | Reply::Threw(exception) => {
+                Err(Thrown { class: exception.class.to_string(), message: exception.message.clone() })
+            }
+            _ => return,
+        };
+        if let Some(id) = self.sends.remove(&call) {
+            cx.recorder.complete_send(cx.now, id, result, matches!(reply, Reply::Threw(_)));
+        }
+    }
+}

@@ -1,0 +1,43 @@
+//! The last lines that a program has printed, for the page.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use crate::java::Stream;
+
+/// Older lines are dropped. It is more than the frames of a StackOverflowError.
+const LINES_MAX: usize = 2_000;
+/// The rest of a longer line is dropped.
+const LINE_BYTES_MAX: usize = 10_000;
+
+/// A clone shares the lines, which keeps keyframes small.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Output {
+    lines: Arc<VecDeque<(Stream, Arc<str>)>>,
+    /// The last line of each stream, until its line break.
+    open: [String; 2],
+}
+
+impl Output {
+    /// Calls `on_line` with each line that `text` completes.
+    pub(super) fn write(&mut self, stream: Stream, text: &str, on_line: &mut dyn FnMut(&str)) {
+        let open = &mut self.open[stream as usize];
+        for piece in text.split_inclusive('\n') {
+            let content = piece.strip_suffix('\n').unwrap_or(piece);
+            *open += &content[..content.floor_char_boundary(LINE_BYTES_MAX.saturating_sub(open.len()))];
+            if content.len() < piece.len() {
+                on_line(open);
+                let lines = Arc::make_mut(&mut self.lines);
+                lines.drain(..(lines.len() + 1).saturating_sub(LINES_MAX));
+                lines.push_back((stream, std::mem::take(open).into()));
+            }
+        }
+    }
+
+    /// The open lines come last.
+    pub fn lines(&self) -> impl DoubleEndedIterator<Item = (Stream, &str)> {
+        let open = [Stream::Out, Stream::Error].into_iter().zip(&self.open).filter(|(_, text)| !text.is_empty());
+        let complete = self.lines.iter().map(|(stream, text)| (*stream, &**text));
+        complete.chain(open.map(|(stream, text)| (stream, text.as_str())))
+    }
+}

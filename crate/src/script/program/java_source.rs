@@ -1,0 +1,41 @@
+//! A client's program that is written in Java, as an experiment holds it.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Program, StatementKind, Step};
+use crate::java::Source;
+use crate::node::Duration;
+
+/// The only statement of its [`Program`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct JavaProgram {
+    /// The program's own listing, then those whose classes it uses.
+    pub(crate) files: Vec<Source>,
+    /// Since t = 0.
+    pub(crate) start_at: Duration,
+    /// When it gets Ctrl-C, since t = 0.
+    pub(crate) stop_at: Option<Duration>,
+}
+
+impl JavaProgram {
+    /// It starts at once, and runs until it ends.
+    pub(crate) fn new(files: Vec<Source>) -> JavaProgram {
+        JavaProgram { files, start_at: Duration::ZERO, stop_at: None }
+    }
+
+    pub(crate) fn into_program(self, client: &str) -> Program {
+        let lines = self.files.iter().take(1).flat_map(|file| file.text.lines()).map(str::to_owned).collect();
+        let steps = vec![Step { line: 0, what: StatementKind::Java(self), callbacks: Vec::new() }];
+        Program { client: client.to_owned(), lines, steps, ..Program::default() }
+    }
+}
+
+impl Program {
+    /// `None` for a script.
+    pub(crate) fn java_source(&self) -> Option<&JavaProgram> {
+        match &self.steps.first()?.what {
+            StatementKind::Java(java) => Some(java),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,55 @@
+//! What an editor of Java needs: errors, the complete files, and completions.
+//!
+//! The first source is the program. The others have classes that it may use.
+
+use serde::Serialize;
+
+use crate::experiment::java::{compile, completions};
+use crate::java::{CompileError, Completion, Source, needed_sources};
+use crate::ordered::BTreeMap;
+
+#[derive(Debug, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub struct JavaCheck {
+    /// The program, and those of the other sources that it needs. An error's `source` is an index into these.
+    sources: Vec<Source>,
+    errors: Vec<CompileError>,
+    /// Whether it has a `main` or statements.
+    can_run: bool,
+    /// The sources as files that javac accepts.
+    files: Vec<Source>,
+}
+
+#[derive(Debug, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub struct JavaCompletions(Vec<Completion>);
+
+impl JavaCheck {
+    pub fn of(sources: &[Source]) -> JavaCheck {
+        JavaCheck::with_config(needed(sources), &BTreeMap::new())
+    }
+
+    /// All of the sources are compiled.
+    pub(super) fn with_config(sources: Vec<Source>, config: &BTreeMap<String, String>) -> JavaCheck {
+        match compile(&sources, config) {
+            Ok(done) => {
+                JavaCheck { sources, errors: Vec::new(), can_run: done.code.is_some(), files: done.files.clone() }
+            }
+            Err(errors) => JavaCheck { sources, errors, can_run: false, files: Vec::new() },
+        }
+    }
+}
+
+impl JavaCompletions {
+    /// `offset` counts UTF-16 code units in the program's text.
+    pub fn at(sources: &[Source], offset: usize) -> JavaCompletions {
+        JavaCompletions(completions(&needed(sources), offset))
+    }
+}
+
+fn needed(sources: &[Source]) -> Vec<Source> {
+    let Some((first, others)) = sources.split_first() else { return vec![Source::default()] };
+    let others = needed_sources(first, others).into_iter().map(|index| &others[index]);
+    std::iter::once(first).chain(others).cloned().collect()
+}
