@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
 import type * as Engine from "../../www/pkg/steplog.js";
+import { readJavaLibrary } from "../../www/scripts/java-library.js";
 import { root } from "../../www/scripts/root.mjs";
 import type { Row } from "./table.ts";
 
@@ -29,6 +30,7 @@ async function open(preset: string) {
   };
   runTo(0);
   return {
+    engine,
     session,
     runFor: (us: number): void => {
       runTo(session.position().us + us);
@@ -137,6 +139,46 @@ async function manyActions(): Promise<Row[]> {
   ];
 }
 
+const JAVA_PRODUCER = `for (int i = 0; i < 1000; i++) {
+  var record = new ProducerRecord<String, String>("orders", "order " + i);
+  System.out.println(producer.send(record).get());
+}`;
+const JAVA_CONSUMER = "while (running) for (var record : consumer.poll(Duration.ofMillis(100))) handle(record);";
+
+async function javaRows(seconds: number): Promise<Row[]> {
+  const { engine, session, runFor, megabytes } = await open("playground-single");
+  engine.setJavaLibrary(readJavaLibrary());
+  const toFirstOutput = (name: string, text: string): number =>
+    elapsedMs(() => {
+      const { sources: files } = engine.checkJava([{ name: "Listing.java", text }]);
+      session.apply({ kind: "run-java", name, files });
+      while (!session.javaProcess(name, false)?.output.length) runFor(FRAME_US);
+      session.scene(SCENE);
+    });
+  const [first, next] = [toFirstOutput("p", JAVA_PRODUCER), toFirstOutput("c", JAVA_CONSUMER)];
+  runFor(5 * SECOND_US);
+  const steps = (isBackward: boolean): number[] =>
+    Array.from({ length: 500 }, () =>
+      elapsedMs(() => {
+        const stop = session.findStop({ program: "p", isBackward });
+        if (!stop) throw new Error("the producer has too few lines");
+        session.seekEvent(stop.event);
+        session.javaProcess("p", true);
+        session.scene(SCENE);
+      }),
+    );
+  const [back, forward] = [steps(true), steps(false)];
+  const [hour, twoHours] = [0, 1].map(() => (runFor(seconds * SECOND_US), megabytes())) as [number, number];
+  return [
+    { what: "Java: the first Run to its first output", ours: first, unit: "ms", most: 300 },
+    { what: "Java: the next program's", ours: next, unit: "ms", most: 300 },
+    { what: "Java: a step with its variables and scene, p95", ours: percentile(forward, 0.95), unit: "ms", most: 50 },
+    { what: "Java: a step back, p95", ours: percentile(back, 0.95), unit: "ms", most: 50 },
+    { what: "Java: memory after an hour of polling", ours: hour, unit: "MB", most: 300 },
+    { what: "Java: growth in a second hour", ours: twoHours - hour, unit: "MB", most: 0 },
+  ];
+}
+
 /** `timeScale` multiplies the cluster time of the long runs. */
 export async function playgroundRows({ timeScale }: { timeScale: number }): Promise<Row[]> {
   const stream = { kind: "stream", client: "Producer", topic: "orders", perSecond: 5, keys: 5 } as const;
@@ -145,5 +187,6 @@ export async function playgroundRows({ timeScale }: { timeScale: number }): Prom
     ...(await longRun("with 5 records/s, 1 hour", "playground", 3600 * timeScale, stream)),
     ...(await longRun("5 brokers, 30 partitions, 100 records/s, 10 min", "playground-large", 600 * timeScale)),
     ...(await manyActions()),
+    ...(await javaRows(3600 * timeScale)),
   ];
 }

@@ -145,6 +145,16 @@ const parts = {
     install.actionlint();
     return [check("actionlint", "actionlint")];
   },
+  "random-java": () => {
+    install.java();
+    return [
+      tests(
+        "300 random Java programs",
+        `${typescript} --test-reporter=tap tests/java/compiler.test.ts 300 1000`,
+        native,
+      ),
+    ];
+  },
   examples: () => [suite("examples", "test:examples", native)],
   limits: () => [suite("limits", "test:limits", page)],
   clients: () => [suite("real clients", "test:clients", page, native)],
@@ -157,7 +167,18 @@ const parts = {
 
 /** Names for several parts. `places` is from release 0.1.0. */
 const GROUPS = {
-  release: ["workflows", "installed", "sweep", "tarball", "platforms", "examples", "limits", "clients", "oracle"],
+  release: [
+    "workflows",
+    "installed",
+    "sweep",
+    "tarball",
+    "platforms",
+    "random-java",
+    "examples",
+    "limits",
+    "clients",
+    "oracle",
+  ],
   places: ["rust", "simulation", "wasm", "real"],
 };
 const usual = Object.keys(parts).filter((name) => ![...GROUPS.release, "browsers"].includes(name));
@@ -167,6 +188,7 @@ const UNSUPPORTED = {
   ...(!isLinux && {
     codecs: "needs Linux for the reference codecs",
     java: "needs Linux for tests/oracle/kafka, the shell script that fetches Kafka's jars",
+    "random-java": "needs Linux for tests/oracle/kafka",
     limits: "needs Linux for /proc and resource limits",
     clients: "needs Linux for tests/oracle/kafka",
     oracle: "needs Linux for tests/oracle/kafka",

@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { get, type IncomingMessage } from "node:http";
 import { connect } from "node:net";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { pathToFileURL } from "node:url";
 import { Kafka, logLevel } from "kafkajs";
 
@@ -40,6 +41,29 @@ test("new --from writes the native command's copy, whose twin and narration run 
     expect(readFileSync(join(directory, file), "utf8")).toBe(readFileSync(join(native, file), "utf8"));
   expect(readFileSync(join(directory, "mine.toml"), "utf8")).toContain("[twin.");
   expect(await steplog(directory, "explain", "mine.toml", "--all")).toMatchObject({ status: 0, stderr: "" });
+});
+
+test("Java gives the same output and the same trace as in the native command", async () => {
+  const inTests = (path: string): string => fileURLToPath(new URL(`../java/${path}`, import.meta.url));
+  for (const args of [
+    [
+      inTests("orders/OrderProducer.java"),
+      inTests("orders/OrderConsumer.java"),
+      "--topic",
+      "orders:3",
+      "--until",
+      "9s",
+    ],
+    [inTests("java-clients.toml"), "--knob", "acks=1", "--json"],
+  ]) {
+    const directory = newDirectory();
+    const [own, native] = await Promise.all([
+      steplog(directory, "run", ...args),
+      start(directory, nativeBinary, "run", ...args).ended,
+    ]);
+    expect(own).toEqual(native);
+    expect(own).toMatchObject({ status: 0, stdout: expect.stringContaining("order") });
+  }
 });
 
 test("run --json keeps the text fields of release 0.2.0", async () => {

@@ -8,7 +8,8 @@ import { test } from "node:test";
 import { Ajv } from "ajv";
 import { parse, stringify } from "smol-toml";
 
-import { diagnose, initSync, vocabulary } from "../../www/pkg/steplog.js";
+import { diagnose, initSync, setJavaLibrary, vocabulary } from "../../www/pkg/steplog.js";
+import { readJavaLibrary } from "../../www/scripts/java-library.js";
 import { root } from "../../www/scripts/root.mjs";
 
 interface Schema {
@@ -30,6 +31,7 @@ const ajv = new Ajv({ strictTypes: false, allErrors: true });
 const validate = ajv.compile(schema);
 
 initSync({ module: readFileSync(join(root, "www/pkg/steplog_bg.wasm")) });
+setJavaLibrary(readJavaLibrary());
 
 const schemaErrors = (file: unknown): string => (validate(file) ? "" : ajv.errorsText(validate.errors));
 const readerErrors = (file: Table): string =>

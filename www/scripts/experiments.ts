@@ -3,12 +3,13 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { type CompiledExperiment, compileCatalog } from "../pkg/steplog.js";
+import { type CompiledExperiment, compileCatalog, setJavaLibrary } from "../pkg/steplog.js";
 import { SOURCES_DIRECTORY, compareNames } from "../src/bin/authoring-files.js";
 import { didYouMean } from "../src/bin/command.js";
 import { experimentName, readExperiment } from "../src/bin/experiment-file.js";
 import { loadEngine } from "../src/bin/experiment.js";
 import type { Catalog, Entry } from "../src/site/catalog.js";
+import { readJavaLibrary } from "./java-library.js";
 import { readGroups } from "./lesson-groups.js";
 import { root } from "./root.mjs";
 import { experimentIndexes } from "./search.js";
@@ -40,6 +41,7 @@ export function copySources(dist: string): void {
 /** Compiles the built-in experiments and `files`. A file replaces the built-in experiment of its name. */
 export function compileExperiments(files: string[] = []): Experiments {
   loadEngine();
+  setJavaLibrary(readJavaLibrary());
   const builtIn = builtInNames().map((name): [string, string] => [name, readExperiment(fileOf(name))]);
   const own = files.map((file): [string, string, string] => [experimentName(file), file, readExperiment(file)]);
   const all = compileCatalog({ experiments: builtIn, files: own });

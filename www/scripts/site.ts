@@ -11,6 +11,7 @@ import { exampleFiles } from "./manual/examples.js";
 import { renderManual } from "./manual/index.js";
 import { TOP_PAGES } from "./manual/urls.js";
 import { prerenderBook } from "./prerender.js";
+import { JAVA_SOURCES, writeJavaLibrary } from "./java-library.js";
 import { step } from "./progress.js";
 import { root } from "./root.mjs";
 import { indexBook } from "./search.js";
@@ -31,6 +32,7 @@ export const SITE_SOURCES = [
   ...["oracle/facts", "fixtures/broker/differences.json"].map((path) => `tests/${path}`),
   ...["docs", ...Object.keys(TOP_PAGES), ...exampleFiles(), "LICENSE", "NOTICE"],
   ...[
+    JAVA_SOURCES,
     "crate/xtask",
     "crate/src/native/cli/new",
     "crate/src/native/cli/commands.json",
@@ -66,6 +68,7 @@ export function assembleSite({ kind, files }: SiteOptions): Promise<void> {
   const outputs = [
     siteDirectory,
     "www/public/experiments",
+    "www/public/java",
     "www/public/storyboards",
     ...(kind === "published" ? ["dist"] : []),
   ];
@@ -87,6 +90,7 @@ async function renderContent({ kind, files }: SiteOptions): Promise<void> {
   const { writeStoryboards } = await import("./storyboards.js");
   const experiments = compileExperiments(files);
   writeExperiments(experiments);
+  writeJavaLibrary();
   writeStoryboards(kind === "draft" ? [] : [...experiments.compiled.values()]);
   await renderBook(experiments);
 }

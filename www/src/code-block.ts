@@ -37,6 +37,11 @@ export class CodeBlock {
     return undefined;
   }
 
+  /** Whether it is the hidden set-up of the next Java block. */
+  get isSetup(): boolean {
+    return this.code.closest("[data-step-setup]") !== null;
+  }
+
   get text(): string {
     const lines = linesOf(this.code);
     const first = Number(lines[0]?.[0]);

@@ -7,7 +7,7 @@ import { expect } from "@playwright/test";
 import puppeteer from "puppeteer-core";
 import { Builder } from "selenium-webdriver";
 
-import { freePort } from "../../support/free-port.ts";
+import { freePort } from "../../support/free-port.js";
 import { findFirefox, findWebKitDriver } from "../../support/browsers.mjs";
 
 const WINDOW = { width: 1100, height: 1000 };

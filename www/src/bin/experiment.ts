@@ -2,9 +2,11 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 
 import * as codecs from "../../pkg/codecs.js";
 import * as engine from "../../pkg/steplog.js";
+import { JAVA_LIBRARY, mayHaveJava } from "../engine/java-library.js";
 import { messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
 import { packagedSite } from "../report/packaged-site.js";
@@ -37,6 +39,12 @@ export function loadEngine(): void {
   engine.setCodecs(codecs.compress, codecs.decompress);
 }
 
+/** Call `loadEngine` first. */
+export function loadJava(): void {
+  const library = gunzipSync(readFileSync(join(packagedSite, JAVA_LIBRARY)));
+  engine.setJavaLibrary(JSON.parse(library.toString()) as engine.JavaLibrary);
+}
+
 export const knobsOf = (texts?: string[]): Record<string, string> => pairs("--knob", texts, "acks=all");
 
 export function openExperiment(nameOrPath: string, options: { knob?: string[]; seed?: string }): Experiment {
@@ -66,6 +74,7 @@ export function loadExperiment(given: string, language: Language = "en"): Omit<E
 /** Throws all of the file's errors, and prints its warnings in `language`. Call `loadEngine` first. */
 export function compileFile(file: string, language: Language): { compiled: Uint8Array; toml: string } {
   const toml = readExperiment(file);
+  if (mayHaveJava(toml)) loadJava();
   try {
     const compiled = engine.compile(experimentName(file), file, toml);
     for (const warning of engine.warnings(compiled))

@@ -6,6 +6,8 @@ const en = {
     "Install it with Rust: `cargo install --locked --path CHECKOUT`, where CHECKOUT is a clone of steplog's repository.",
   needsNative: (what: string) => `${what} needs the native steplog binary; this is the npm package.`,
   unknownOption: (option: string, hint: string) => `unknown option ${option}${hint}. See --help.`,
+  forJavaFiles: (option: string) =>
+    `${option} is for Java files. An experiment's file declares its own nodes and topics`,
   unexpectedArgument: (argument: string) => `unexpected argument \`${argument}\`. See --help.`,
   missingValue: (option: string) => `${option} needs a value. If it begins with a dash, write ${option}=VALUE`,
   takesNoValue: (option: string) => `${option} takes no value`,
@@ -34,6 +36,7 @@ const zh: CommandMessages = {
   installNative: "请用 Rust 安装：`cargo install --locked --path CHECKOUT`，其中 CHECKOUT 是 steplog 仓库的克隆目录。",
   needsNative: (what) => `${what} 需要原生的 steplog 程序，当前运行的是 npm 包。`,
   unknownOption: (option, hint) => `未知的选项 ${option}${hint}`,
+  forJavaFiles: (option) => `${option} 只适用于 Java 文件。实验的节点和 topic 在实验文件中声明`,
   unexpectedArgument: (argument) => `多余的参数 \`${argument}\``,
   missingValue: (option) => `${option} 后面缺少值。以 - 开头的值请写成 ${option}=VALUE`,
   takesNoValue: (option) => `${option} 不能带值`,

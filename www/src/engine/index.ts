@@ -1,10 +1,11 @@
 // Loads the wasm modules and their bindings on demand. Their types are generated from Rust.
 
 import codecsFile from "../../pkg/codecs_bg.wasm?url";
-import type { Directory, Session } from "../../pkg/steplog.js";
+import type { Directory, JavaLibrary, Session } from "../../pkg/steplog.js";
 import engineFile from "../../pkg/steplog_bg.wasm?url";
 import { loadShares } from "../views/cluster/load-shares.js";
-import { fetchSiteFile, locate } from "./assets.js";
+import { JAVA_LIBRARY, mayHaveJava } from "./java-library.js";
+import { fetchGzippedText, fetchSiteFile, locate } from "./assets.js";
 import { engineDownload } from "./download.js";
 import { initWasm, loadChunk, type InitWasm } from "./load.js";
 import { once } from "./once.js";
@@ -49,10 +50,20 @@ export const loadCodecs = once(async () => {
   engine.setCodecs(codecs.compress, codecs.decompress);
 });
 
-/** Loads the codecs if one of these setting values or link actions names one. */
-export async function loadCodecsFor(texts: string[]): Promise<void> {
+/** The compiler needs its class library. */
+export const loadJava = once(async () => {
+  const [library, engine] = await Promise.all([fetchGzippedText(JAVA_LIBRARY), loadEngine()]);
+  engine.setJavaLibrary(JSON.parse(library) as JavaLibrary);
+  return engine;
+});
+
+/** Loads the codecs and the Java library, if one of these setting values, link actions or files may need them. */
+export async function loadPartsFor(texts: string[]): Promise<void> {
   const { textNamesCodec } = await loadEngine();
-  if (texts.some((text) => textNamesCodec(text))) await loadCodecs();
+  await Promise.all([
+    texts.some((text) => textNamesCodec(text)) && loadCodecs(),
+    texts.some((text) => mayHaveJava(text)) && loadJava(),
+  ]);
 }
 
 /** For the reader's own files, whose batches may use any codec. */
@@ -63,7 +74,7 @@ export async function emptyDirectory(): Promise<Directory> {
 
 /** Compiles the text of an experiment file. Throws `file:line:column: message`. */
 export async function compile(name: string, file: string, text: string): Promise<Uint8Array> {
-  return (await loadEngine()).compile(name, file, text);
+  return (await (mayHaveJava(text) ? loadJava() : loadEngine())).compile(name, file, text);
 }
 
 export async function openSession(
@@ -72,6 +83,6 @@ export async function openSession(
   knobs: Record<string, string>,
 ): Promise<Session> {
   const [bytes, engine] = await Promise.all([compiled, loadEngine()]);
-  if (engine.namesCodec(bytes)) await loadCodecs();
+  await Promise.all([engine.namesCodec(bytes) && loadCodecs(), engine.hasJava(bytes) && loadJava()]);
   return new engine.Session(bytes, seed, knobs);
 }

@@ -20,6 +20,7 @@ export type Command =
   | { do: "step-by"; kind: StepKind }
   | { do: "fold"; fold: boolean }
   | { do: "view"; view: Tab }
+  | { do: "show-line"; program: string; event: number }
   | { do: "apply"; action: UserAction }
   | { do: "switch"; branch: number }
   | { do: "predict"; choice: number }

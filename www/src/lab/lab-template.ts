@@ -128,6 +128,8 @@ export function view(
         .session=${session}
         .lesson=${lesson}
         .clients=${drawing.scene.clients}
+        .position=${position}
+        .chosen=${player.shownProgram}
       ></step-code>`;
   }
 }

@@ -2,7 +2,7 @@
 // The engine writes and reads the actions.
 
 import { version1LinkTable } from "../engine/assets.js";
-import { loadCodecsFor, type Session, type Tab } from "../engine/index.js";
+import { loadPartsFor, type Session, type Tab } from "../engine/index.js";
 import type { Destination, ShownRun } from "./run-state.js";
 import { tabNamed } from "./source.js";
 
@@ -105,7 +105,7 @@ function destinationOf(parameters: URLSearchParams): Destination | undefined {
 /** Queues a link's actions on a new session. Returns those that this version cannot read. */
 export async function applyLink(session: Session, name: string, link: Link): Promise<string[]> {
   const { version, hash, actions } = link;
-  await loadCodecsFor(actions);
+  await loadPartsFor(actions);
   if (version === "1") session.openVersion1Link(await version1LinkTable(name), hash, actions);
   else if (version === "2" || version === VERSION) session.openLink(actions);
   else return actions;

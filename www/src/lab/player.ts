@@ -29,6 +29,8 @@ export class Player {
   branchBeforeLink: number | undefined;
   /** The tab that the reader or the host page chose; otherwise the lesson decides. */
   chosenView: Tab | undefined;
+  /** The program whose line the reader has asked for last. */
+  shownProgram: string | undefined;
   /** The topics that are drawn where no step names any. Empty means all. */
   topics: string[] = [];
   readonly #drawer = new Drawer();
@@ -174,6 +176,9 @@ export class Player {
         return this.#goToStep(command.step);
       case "seek":
         return run.go({ us: command.us });
+      case "show-line":
+        [this.chosenView, this.shownProgram] = ["code", command.program];
+        return run.go({ event: command.event });
       case "seek-event":
         return run.go({ event: command.event });
       case "toggle-events": {

@@ -2,7 +2,7 @@
 // A move waits only for as much simulation as it needs, and a later move cancels an earlier one.
 
 import {
-  loadCodecsFor,
+  loadPartsFor,
   type BranchInfo,
   type LessonInfo,
   type Session,
@@ -123,7 +123,7 @@ export class Run implements OpenRun {
 
   /** Starts a new branch. Rejects, and changes nothing, if Kafka refuses the setting. */
   async apply(action: UserAction): Promise<void> {
-    if ("value" in action && action.value) await loadCodecsFor([action.value]);
+    if ("value" in action && action.value) await loadPartsFor([action.value]);
     if (this.#closed) return;
     const here = counterpart(this.state);
     this.session.apply(action);

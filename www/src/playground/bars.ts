@@ -6,6 +6,7 @@ import { live } from "lit/directives/live.js";
 import { elapsed } from "../format.js";
 import { command, raises } from "../lab/commands.js";
 import { icon } from "../lab/icons.js";
+import { javaMessages } from "../messages/java.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
@@ -16,7 +17,12 @@ const SKIPS_S = [10, 60];
 const MARKERS_MAX = 100;
 
 /** The buttons that add a topic or a client, and the choice of the topic in the picture. */
-export function clusterControls({ controls, canAct }: LiveRun, shownTopic: string, language: Language): TemplateResult {
+export function clusterControls(
+  { controls, canAct }: LiveRun,
+  shownTopic: string,
+  language: Language,
+  more?: TemplateResult,
+): TemplateResult {
   const text = playgroundMessages[language];
   const { topics } = controls;
   const forms = [
@@ -31,6 +37,7 @@ export function clusterControls({ controls, canAct }: LiveRun, shownTopic: strin
       request(currentTarget, { do: "show-topic", topic: currentTarget.value });
   };
   return html`${(canAct ? forms : []).map((form) => html`<button @click=${opensMenu({ menu: "form", form })}>+ ${text.toolbar[form]}</button>`)}
+  ${more}
   ${
     topics.length > 1
       ? html`<select aria-label=${text.shownTopics} @change=${choose}>
@@ -45,7 +52,7 @@ export function toolbar(run: LiveRun, shownTopic: string, language: Language): T
   const text = playgroundMessages[language];
   return html`<div class="toolbar">
     <button @click=${raises({ do: "apply", action: { kind: "add-broker" } })}>+ ${text.toolbar.broker}</button>
-    ${clusterControls(run, shownTopic, language)}
+    ${clusterControls(run, shownTopic, language, html`<button @click=${requests({ do: "show-java" })}>+ ${javaMessages[language].add}</button>`)}
     <span class="others">
       <button @click=${opensMenu({ menu: "presets" })}>${text.presets}</button>
       <button @click=${requests({ do: "panel", panel: "editor" })}>${text.edit}</button>

@@ -2,7 +2,7 @@
 
 import type { Card } from "../views/cluster/card.js";
 
-export type Panel = "console" | "sequence" | "files" | "charts" | "history" | "editor" | "findings" | "faults";
+export type Panel = "console" | "sequence" | "files" | "charts" | "history" | "editor" | "java" | "findings" | "faults";
 export type FormName = "topic" | "partitions" | "producer" | "consumer" | "shareConsumer";
 
 /** The popovers that a lesson does not have. */
@@ -19,6 +19,8 @@ export type PlaygroundCommand =
   | { do: "undo" | "enlarge" | "start-over" | "download-file" | "dismiss" | "toggle-hint" }
   | { do: "show-solution"; actions: string[] }
   | { do: "reassign"; commands: string }
+  /** Without a name, a new program. */
+  | { do: "show-java"; name?: string }
   | { do: "skip"; us: number }
   | { do: "speed"; speed: number }
   | { do: "show-topic"; topic: string }

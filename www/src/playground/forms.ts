@@ -107,7 +107,7 @@ function parseSettings(lines: string): Record<string, string> {
   return Object.fromEntries(pairs);
 }
 
-function freeName(prefix: string, taken: { name: string }[]): string {
+export function freeName(prefix: string, taken: { name: string }[]): string {
   let number = 1;
   while (taken.some(({ name }) => name === `${prefix}${number}`)) number++;
   return `${prefix}${number}`;

@@ -8,6 +8,7 @@ import { elapsed } from "../format.js";
 import { actionText as lessonActionText, targetText } from "../lab/branches.js";
 import { raises } from "../lab/commands.js";
 import { clusterMessages } from "../messages/cluster.js";
+import { javaMessages } from "../messages/java.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
@@ -54,6 +55,8 @@ export function actionText(action: UserAction, labelOf: LabelOf, language: Langu
       return of(broker(action.node), text.node[action.command]);
     case "configure":
       return of(targetText(action.target, labelOf, language), `${action.key}=${action.value}`);
+    case "run-java":
+      return of(labelOf(action.name), javaMessages[language].run);
     case "console":
       return `$ ${action.line}`;
     case "signal":

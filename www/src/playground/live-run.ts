@@ -1,7 +1,16 @@
 // A run without an end: its clock, the reader's actions, and what is drawn at its position.
 // Moves are queued, so an action never meets a session that is still replaying.
 
-import type { Controls, JournalEntry, MarkView, Message, Session, UserAction } from "../engine/index.js";
+import type {
+  Controls,
+  FoundStop,
+  JournalEntry,
+  Location,
+  MarkView,
+  Message,
+  Session,
+  UserAction,
+} from "../engine/index.js";
 import { freeAfterRender, nextTask } from "../engine/scheduler.js";
 import { textsOf } from "../error-message.js";
 import type { OpenRun, RunState } from "../lab/run-state.js";
@@ -23,6 +32,8 @@ export const CAPTION_US = 5_000_000;
 /** The same after skipping ahead. */
 const SKIPPED_US_MAX = 60_000_000;
 const SLIDER_STEP_US = 100_000;
+/** How far one step waits for a blocked Java program: as long as a record may take to be delivered. */
+const STEP_US_MAX = 130_000_000;
 
 /** The instants that the reader can go to. */
 export interface TimeRange {
@@ -58,6 +69,8 @@ export class LiveRun implements OpenRun {
   actionCount = 0;
   speed = 1;
   playing = false;
+  /** By the name of each Java program that is being stepped. Running time pauses before these lines. */
+  readonly breakpoints = new Map<string, Location[]>();
   readonly #listener: Listener;
   #queue: Promise<unknown> = Promise.resolve();
   #wantedUs: number | undefined;
@@ -70,6 +83,10 @@ export class LiveRun implements OpenRun {
   constructor(session: Session, listener: Listener) {
     this.session = session;
     this.#listener = listener;
+  }
+
+  get isClosed(): boolean {
+    return this.closed;
   }
 
   get canAct(): boolean {
@@ -154,14 +171,34 @@ export class LiveRun implements OpenRun {
   }
 
   /** Rejects, and changes nothing, if the engine refuses the action. */
-  apply(action: UserAction): Promise<void> {
+  apply(action: UserAction, settles = true): Promise<void> {
     return this.#enqueue(async () => {
       const us = this.us;
       this.session.apply(action);
       this.actionCount++;
       this.problem = undefined;
-      await this.#reach(us + SETTLE_US, true);
+      await this.#reach(settles ? us + SETTLE_US : us, true);
       if (!this.closed) this.#listener.acted?.();
+    });
+  }
+
+  /** Moves to a stop of a Java program. "first" is for one that was started at this instant, and may be at a line already. */
+  stepProgram(program: string, direction: "first" | "next" | "previous"): Promise<void> {
+    this.pause();
+    return this.#enqueue(async () => {
+      const { session, us } = this;
+      const find = (): FoundStop | undefined => session.findStop({ program, isBackward: direction === "previous" });
+      const last = direction === "first" ? session.javaProcess(program, true)?.threads : undefined;
+      if (last?.some(({ isCurrent }) => isCurrent)) return this.#refresh(false);
+      let spanUs = 0;
+      while (direction !== "previous" && !find() && spanUs < STEP_US_MAX && !this.problem) {
+        spanUs = Math.max(SETTLE_US, 2 * spanUs);
+        if ((await this.#compute(us + spanUs)) === undefined) return;
+      }
+      const stop = find();
+      if (stop) session.seekEvent(stop.event);
+      else if (spanUs > 0) session.seek(us + spanUs);
+      this.#refresh(false);
     });
   }
 
@@ -213,14 +250,32 @@ export class LiveRun implements OpenRun {
       this.session.runUntil(target);
       const { done, computedUs, stopped } = this.session.work(budgetMs);
       if (stopped) this.#stop(stopped);
-      this.session.seek(done ? target : Math.max(this.us, Math.min(target, computedUs)));
+      this.#seekUnlessBreakpoint(done ? target : Math.max(this.us, Math.min(target, computedUs)));
       this.us = this.session.position().us;
     } catch (error) {
       this.#stop(error);
     }
   }
 
+  #seekUnlessBreakpoint(us: number): void {
+    const stops = [...this.breakpoints].flatMap(
+      ([program, breakpoints]) => this.session.findStop({ program, isBackward: false, breakpoints }) ?? [],
+    );
+    const [first] = stops.filter((stop) => stop.us <= us).sort((one, other) => one.event - other.event);
+    if (!first) return this.session.seek(us);
+    this.session.seekEvent(first.event);
+    this.halt();
+  }
+
   async #reach(us: number, continuous: boolean, newTarget?: () => number | undefined): Promise<void> {
+    const reached = await this.#compute(us, newTarget);
+    if (reached === undefined) return;
+    this.session.seek(reached);
+    this.#refresh(continuous);
+  }
+
+  /** Simulates up to an instant without moving. Resolves to the last target, unless the run was closed. */
+  async #compute(us: number, newTarget?: () => number | undefined): Promise<number | undefined> {
     const { session } = this;
     let from: number | undefined;
     try {
@@ -234,7 +289,7 @@ export class LiveRun implements OpenRun {
         this.progress = Math.min(1, (computedUs - from) / Math.max(1, us - from));
         this.#listener.progressed(this.progress);
         await nextTask();
-        if (this.closed) return;
+        if (this.closed) return undefined;
         const target = newTarget?.();
         if (target === undefined) continue;
         [us, from] = [target, undefined];
@@ -247,8 +302,7 @@ export class LiveRun implements OpenRun {
       this.progress = undefined;
       this.#listener.progressed(undefined);
     }
-    session.seek(us);
-    this.#refresh(continuous);
+    return us;
   }
 
   #stop(error: unknown): void {

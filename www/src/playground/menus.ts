@@ -6,6 +6,7 @@ import { labelWithName, type LabelOf } from "../client-labels.js";
 import type { ClientView, Controls, Target, UserAction } from "../engine/index.js";
 import { command, raises } from "../lab/commands.js";
 import { clusterMessages } from "../messages/cluster.js";
+import { javaMessages } from "../messages/java.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import type { Card } from "../views/cluster/card.js";
@@ -58,7 +59,8 @@ export function cardMenu(card: Card, controls: Controls, labelOf: LabelOf, langu
   if (!client) return itemList(title, [html`<p>${text.noActions}</p>`]);
   const opens = (menu: "send" | "stream" | "processing"): ((event: Event) => void) =>
     requests({ do: "menu", menu: { menu, client: name } });
-  const { stream, acknowledgement: current = "implicit" } = client;
+  const { stream, javaProgram, acknowledgement: current = "implicit" } = client;
+  const hints = { ...text.clientHints, ...(javaProgram !== undefined && { close: javaMessages[language].ctrlC }) };
   const acknowledgements =
     current === "implicit" ? [] : (["accept", "release", "reject"] as const).filter((other) => other !== current);
   return itemList(title, [
@@ -69,9 +71,11 @@ export function cardMenu(card: Card, controls: Controls, labelOf: LabelOf, langu
       item(text.acknowledgements[acknowledgement], applies({ kind: "acknowledge", client: name, acknowledgement })),
     ),
     client.commands.map((command) =>
-      item(text.client[command], applies({ kind: "client", name, command }), text.clientHints[command]),
+      item(text.client[command], applies({ kind: "client", name, command }), hints[command]),
     ),
-    settingsItem({ kind: "client", name }, language),
+    javaProgram === undefined
+      ? settingsItem({ kind: "client", name }, language)
+      : item(javaMessages[language].showCode, requests({ do: "show-java", name: javaProgram })),
   ]);
 }
 

@@ -3,6 +3,7 @@
 import { html, nothing, type TemplateResult } from "lit";
 import { guard } from "lit/directives/guard.js";
 
+import { loadJava } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
 import { tabs } from "../lab/controls.js";
 import { icon } from "../lab/icons.js";
@@ -17,7 +18,9 @@ const BUSY_REFRESH_MS = 1000;
 
 export const PANEL_MODULES: Partial<Record<Panel, () => Promise<unknown>>> = {
   console: () => loadChunk(import("./console.js")),
-  editor: () => loadChunk(import("./editor.js")),
+  // A file may get a Java client at any keystroke.
+  editor: () => Promise.all([loadChunk(import("./editor.js")), loadJava()]),
+  java: () => Promise.all([loadChunk(import("./java-panel.js")), loadJava()]),
   files: () => loadChunk(import("../views/files/files-view.js")),
   sequence: () => loadChunk(import("../views/sequence/sequence-view.js")),
 };

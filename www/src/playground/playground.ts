@@ -12,6 +12,7 @@ import { raises, type Command } from "../lab/commands.js";
 import { Drawer } from "../lab/drawer.js";
 import { parseLink, playgroundParameters, shareUrl } from "../lab/link.js";
 import type { LabStatus } from "../lab/step-lab.js";
+import { javaMessages } from "../messages/java.js";
 import { labMessages } from "../messages/lab.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { loadCatalog, type Catalog } from "../site/catalog.js";
@@ -20,7 +21,9 @@ import { clockBar, toolbar } from "./bars.js";
 import { Blocks, type BlockListener, type BlockRun } from "./blocks.js";
 import { CHALLENGE_PREFIX, ChallengeBanner, challengeStyles } from "./challenge.js";
 import type { PlaygroundCommand } from "./commands.js";
+import { freeName } from "./forms.js";
 import { historyPanel } from "./history.js";
+import { JavaPrograms } from "./java-programs.js";
 import { LiveRun } from "./live-run.js";
 import { PANEL_MODULES } from "./panels.js";
 import { scenarioMenu } from "./scenario-menus.js";
@@ -33,12 +36,21 @@ import { Viewer, type Parts } from "./viewer.js";
 /** Of the actions of a link that could not be applied. */
 const SKIPPED_SHOWN = 5;
 
+/** A code block of the page that shows a Java program of the run. */
+export interface JavaWatcher {
+  readonly isRunning: boolean;
+  requestUpdate(): void;
+}
+
 @customElement("step-playground")
 export class StepPlayground extends Viewer<LiveRun> {
   @property({ attribute: false }) opening!: Opening;
-  @state() private open: { run: LiveRun; scenario: Scenario } | undefined;
+  @state() private open: { run: LiveRun; scenario: Scenario; java: JavaPrograms } | undefined;
+  /** The Java program in the panel. */
+  @state() private shownJava: string | undefined;
   @state() private failure = "";
   @state() private catalog: Catalog | undefined;
+  readonly javaWatchers = new Set<JavaWatcher>();
   readonly #slowMotion = new SlowMotion();
   #challenge = new ChallengeBanner();
   #blocks = new Blocks();
@@ -53,6 +65,10 @@ export class StepPlayground extends Viewer<LiveRun> {
 
   protected override get run(): LiveRun | undefined {
     return this.open?.run;
+  }
+
+  get java(): JavaPrograms | undefined {
+    return this.open?.java;
   }
 
   override connectedCallback(): void {
@@ -78,7 +94,8 @@ export class StepPlayground extends Viewer<LiveRun> {
   /** A code block of the page shows the run too. */
   #suspendIfUnseen(): void {
     const run = this.open?.run;
-    const isSeen = this.#isVisible || this.#blocks.isRunning;
+    const isSeen =
+      this.#isVisible || this.#blocks.isRunning || [...this.javaWatchers].some(({ isRunning }) => isRunning);
     if (isSeen && this.#suspended) run?.play();
     this.#suspended = !isSeen && (this.#suspended || (run?.playing ?? false));
     if (!isSeen) run?.pause();
@@ -160,7 +177,9 @@ export class StepPlayground extends Viewer<LiveRun> {
     const isFirst = !this.open;
     this.dialog.close();
     this.open?.run.close();
-    this.open = { run, scenario };
+    this.open = { run, scenario, java: new JavaPrograms(run, () => this.requestUpdate()) };
+    this.shownJava = undefined;
+    if (this.panel === "java") this.panel = "console";
     [this.failure, this.shownTopic, this.drawer] = ["", "", new Drawer({ mayTileFollowers: true })];
     this.#blocks.end();
     [this.#challenge, this.#blocks] = [new ChallengeBanner(), new Blocks()];
@@ -232,6 +251,12 @@ export class StepPlayground extends Viewer<LiveRun> {
         return this.#replace({ file: await compressFile(command.toml) });
       case "download-file":
         return downloadExperiment(await this.#currentFile());
+      case "show-java":
+        return this.#showJava(command.name ?? this.#newProgramName(run), run);
+      case "show-line":
+        this.java?.showSteps(command.program);
+        await run.seekEvent(command.event);
+        return this.#showJava(command.program, run);
       case "toggle-hint":
         this.#challenge.showsHint = !this.#challenge.showsHint;
         return;
@@ -255,6 +280,17 @@ export class StepPlayground extends Viewer<LiveRun> {
     const before = run.journal.length;
     await run.undo();
     this.notice = before - run.journal.length > 1 ? playgroundMessages[this.language].undoneLater : "";
+  }
+
+  #showJava(name: string, run: LiveRun): Promise<void> {
+    this.dialog.close();
+    this.shownJava = name;
+    return super.handle({ do: "panel", panel: "java" }, run);
+  }
+
+  #newProgramName({ state }: LiveRun): string {
+    const drafts = Object.keys(this.opening.saved.javaDrafts).map((name) => ({ name }));
+    return freeName("App", [...state.lesson.clients, ...drafts]);
   }
 
   /** The solution is a branch, so the reader's own attempt stays in the history. */
@@ -316,6 +352,16 @@ export class StepPlayground extends Viewer<LiveRun> {
         .saved=${this.opening.saved}
         .language=${language}
       ></step-editor>`;
+    const javaName = this.shownJava ?? this.java?.names[0] ?? Object.keys(this.opening.saved.javaDrafts)[0];
+    const java = (): TemplateResult =>
+      html`<step-java-panel
+        .programs=${this.java}
+        .name=${javaName}
+        .topic=${run.controls.topics[0]?.name ?? ""}
+        .saved=${this.opening.saved}
+        .language=${language}
+      ></step-java-panel>`;
+    const labels = { ...(javaName !== undefined && { java: javaMessages[language].panel }), ...text.panels };
     return {
       heading: html`<h2 id="title">${lesson.title[language]}</h2>
         ${
@@ -333,7 +379,7 @@ export class StepPlayground extends Viewer<LiveRun> {
         : run.journal.length > 0
           ? caption(run.marks, timeline, language)
           : text.hint,
-      panels: { labels: text.panels, own: { editor, history: () => historyPanel(run, text.historyHint, language) } },
+      panels: { labels, own: { editor, java, history: () => historyPanel(run, text.historyHint, language) } },
       clock: clockBar(run, language),
       popover: (shown) =>
         "menu" in shown
@@ -344,6 +390,8 @@ export class StepPlayground extends Viewer<LiveRun> {
 
   protected override updated(): void {
     if (this.run && this.#blocks.isRunning) void this.#updateBlocks(this.run);
+    for (const watcher of this.javaWatchers) watcher.requestUpdate();
+    if (this.javaWatchers.size > 0) this.#suspendIfUnseen();
     const { target } = this.#slowMotion;
     if (target !== undefined) this.revealCard(target);
     super.updated();

@@ -181,3 +181,23 @@ export const terminalStyles = css`
     }
   }
 `;
+
+/** The output of one block or program. */
+export const outputBoxStyles = css`
+  .screen {
+    margin-top: 6px;
+    padding: 8px 12px;
+    border-radius: 8px;
+  }
+  /* Reversed, so that it stays scrolled to the newest line. */
+  .lines {
+    display: flex;
+    flex-direction: column-reverse;
+    max-height: 360px;
+    overflow: auto;
+  }
+  .screen p {
+    margin: 0;
+    color: #a8b3c4;
+  }
+`;

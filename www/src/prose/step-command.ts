@@ -3,6 +3,7 @@
 import { LitElement, css, html, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
+import { CodeBlock } from "../code-block.js";
 import { customElement } from "../custom-element.js";
 import { loadChunk } from "../engine/load.js";
 import { messageOf } from "../error-message.js";
@@ -17,6 +18,7 @@ export class StepCommand extends LitElement implements StepCommandElement {
   /** Set where the element stands after its block, so that the host's markup stays as it is. */
   pre: HTMLElement | undefined;
   @state() private failure = "";
+  @state() private isJava = false;
 
   static override styles = [
     tokens,
@@ -29,15 +31,28 @@ export class StepCommand extends LitElement implements StepCommandElement {
 
   override connectedCallback(): void {
     super.connectedCallback();
-    loadChunk(import("./block-controls.js")).catch((error) => (this.failure = messageOf(error, languageOf(this))));
+    this.#load().catch((error) => (this.failure = messageOf(error, languageOf(this))));
+  }
+
+  get block(): CodeBlock | undefined {
+    return this.pre ? new CodeBlock(this.pre) : CodeBlock.inside(this).find(({ isSetup }) => !isSetup);
+  }
+
+  async #load(): Promise<void> {
+    await documentParsed();
+    this.isJava = this.block?.language === "java";
+    await loadChunk<unknown>(this.isJava ? import("./java-controls.js") : import("./shell-controls.js"));
   }
 
   override render(): TemplateResult {
-    return html`<slot></slot><step-block-controls .command=${this}>${this.failure}</step-block-controls>`;
+    const controls = this.isJava
+      ? html`<step-java-controls .command=${this}>${this.failure}</step-java-controls>`
+      : html`<step-block-controls .command=${this}>${this.failure}</step-block-controls>`;
+    return html`<slot></slot>${controls}`;
   }
 }
 
-/** On any element of the page, or on the script, this gives each Kafka shell block inside it a <step-command>. */
+/** On any element of the page, or on the script, this gives each Kafka block inside it a <step-command>. */
 export const ALL_BLOCKS = "data-step-commands";
 
 /** A router can add the attribute and the blocks at any time. */
@@ -47,7 +62,7 @@ function watchBlocks(): void {
     isScheduled = false;
     // Without this chunk the blocks stay as they are, and the browser's console says why.
     if (document.querySelector(`[${ALL_BLOCKS}]`))
-      void import("./shell-blocks.js").then(({ addControls }) => addControls());
+      void import("./page-blocks.js").then(({ addControls }) => addControls());
   };
   new MutationObserver(() => {
     if (!isScheduled) requestAnimationFrame(update);

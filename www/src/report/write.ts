@@ -6,8 +6,8 @@ import { type ReadSiteFile, embedPage, singleFile } from "./single-file.js";
 import { summaryHtml } from "./summary.js";
 
 const TITLES = { en: "steplog report", zh: "steplog 报告" };
-/** A report has no search, and no share link of an earlier release points to it. */
-const UNUSED = /^(links-v1\/|experiments\/search-\w+\.json$)/;
+/** A report has no search and no Java, and no share link of an earlier release points to it. */
+const UNUSED = /^(links-v1\/|java\/|experiments\/search-\w+\.json$)/;
 
 export interface Recording {
   bytes: Iterable<Uint8Array>;

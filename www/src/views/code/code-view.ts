@@ -5,18 +5,16 @@ import { property, state } from "lit/decorators.js";
 
 import { clientLabels, labelWithName } from "../../client-labels.js";
 import { customElement } from "../../custom-element.js";
-import type { ClientView, CodeView, LessonInfo, Session } from "../../engine/index.js";
+import type { ClientView, CodeView, LessonInfo, Position, Session } from "../../engine/index.js";
 import { codeMessages } from "../../messages/code.js";
+import { javaMessages } from "../../messages/java.js";
 import type { Language } from "../../messages/language.js";
 import { shared } from "../../theme.js";
-import { copyText } from "../../clipboard.js";
-import { highlight } from "./highlight.js";
+import "../java/process-view.js";
+import "./copy-button.js";
+import { ListingScroll, listing, listingStyles } from "./listing.js";
 
 type Client = LessonInfo["clients"][number];
-
-/** Kept visible above and below the current line. */
-const CONTEXT_PX = 30;
-const COPY_FEEDBACK_MS = 2_000;
 
 @customElement("step-code")
 export class StepCode extends LitElement {
@@ -24,18 +22,18 @@ export class StepCode extends LitElement {
   @property({ attribute: false }) lesson!: LessonInfo;
   @property({ attribute: false }) clients: ClientView[] = [];
   @property() language: Language = "en";
+  /** A Java program's threads are read again when it changes. */
+  @property({ attribute: false }) position: Position | undefined;
   /** The name of the client that the reader chose. */
-  @state() private chosen: string | undefined;
+  @property() chosen: string | undefined;
   @state() private prefersJava = true;
-  @state() private copyResult: "copied" | "copyFailed" | undefined;
   #client: Client | undefined;
   #code: CodeView | undefined;
-  /** The line that was last scrolled to. The listing scrolls only when it changes, so the reader can look around. */
-  #revealed = "";
-  #copyTimer: ReturnType<typeof setTimeout> | undefined;
+  readonly #scroll = new ListingScroll();
 
   static override styles = [
     shared,
+    listingStyles,
     css`
       :host {
         display: flex;
@@ -85,74 +83,16 @@ export class StepCode extends LitElement {
         font-size: 12px;
         color: var(--_soft);
       }
+      step-java {
+        flex: 1;
+        --state-height: 72px;
+      }
       .settings {
         font: 11.5px/1.5 var(--_mono);
         overflow-wrap: anywhere;
       }
       .settings b {
         color: var(--_ink);
-      }
-      .listing {
-        position: relative;
-        flex: 1;
-        min-height: 0;
-        border-radius: 6px;
-        background: var(--_panel);
-        overflow: auto;
-        scrollbar-width: thin;
-      }
-      .listing:focus-visible {
-        outline-offset: -2px;
-      }
-      ol {
-        margin: 0;
-        padding: 6px 0;
-        list-style: none;
-        font: 12px/1.65 var(--_mono);
-      }
-      li {
-        display: flex;
-        min-height: 1.65em;
-        padding: 0 8px;
-        border-inline-start: 3px solid transparent;
-      }
-      li[aria-current] {
-        border-color: var(--_accent);
-        background: var(--_mark);
-      }
-      li[aria-current] span {
-        color: var(--_ink);
-      }
-      .indent {
-        white-space: pre;
-      }
-      code {
-        min-width: 0;
-        padding: 0 0 0 2ch;
-        background: none;
-        font: inherit;
-        text-indent: -2ch;
-        white-space: pre-wrap;
-        overflow-wrap: anywhere;
-      }
-      .keyword {
-        color: var(--_ack);
-      }
-      .string {
-        color: var(--_data);
-      }
-      .number {
-        color: var(--_fetch);
-      }
-      .comment {
-        color: var(--_soft);
-      }
-      .waiting {
-        flex: none;
-        margin-inline-start: auto;
-        padding-inline-start: 1ch;
-        font-family: var(--_sans);
-        font-style: italic;
       }
     `,
   ];
@@ -173,40 +113,21 @@ export class StepCode extends LitElement {
   }
 
   protected override updated(): void {
-    const listing = this.renderRoot.querySelector(".listing");
-    const line = listing?.querySelector<HTMLElement>("[aria-current]");
-    const key = `${this.#client?.name} ${line?.offsetTop}`;
-    if (!listing || key === this.#revealed) return;
-    this.#revealed = key;
-    if (!line) return;
-    // Scrolls only the listing. `scrollIntoView` would also scroll the host page.
-    const [top, bottom] = [line.offsetTop - CONTEXT_PX, line.offsetTop + line.offsetHeight + CONTEXT_PX];
-    if (top < listing.scrollTop || bottom > listing.scrollTop + listing.clientHeight)
-      listing.scrollTop = line.offsetTop - listing.clientHeight / 2;
+    this.#scroll.follow(this.renderRoot, this.#client?.name ?? "");
   }
 
   override render(): TemplateResult {
     const text = codeMessages[this.language];
     const [client, code] = [this.#client, this.#code];
     if (!client || !code) return html`<p>${text.empty}</p>`;
+    if (client.isJava) return this.#javaProgram(client);
     // The Java listing starts with the settings.
     const listsSettings = this.prefersJava && code.java !== undefined;
     const settings = client.config.map(([key, value], index) => html`${index > 0 ? " · " : ""}${key}=<b>${value}</b>`);
     return html`
       <div class="toolbar">${this.#chooser(client)} ${code.java ? this.#javaControls(code.java) : nothing}</div>
       ${listsSettings ? nothing : html`<p class="settings">${settings.length > 0 ? settings : text.defaults}</p>`}
-      <div
-        class="listing"
-        role="group"
-        tabindex="0"
-        aria-label=${text.listing(this.#title(client.name))}
-        @keydown=${keepScrollKeys}
-      >
-        <ol>
-          ${this.#lines(client, code)}
-        </ol>
-      </div>
-      ${client.kind === "raw" ? html`<p>${text.raw}</p>` : nothing}
+      ${this.#listing(client, code)} ${client.kind === "raw" ? html`<p>${text.raw}</p>` : nothing}
     `;
   }
 
@@ -229,40 +150,39 @@ export class StepCode extends LitElement {
         <button aria-pressed=${this.prefersJava} @click=${() => (this.prefersJava = true)}>${text.java}</button>
         <button aria-pressed=${!this.prefersJava} @click=${() => (this.prefersJava = false)}>${text.script}</button>
       </span>
-      <button class="copy" title=${text.copyHint(`${java.className}.java`)} @click=${() => this.#copy(java.complete)}>
-        <span aria-live="polite">${text[this.copyResult ?? "copy"]}</span>
-      </button>
+      <step-copy
+        .file=${{ name: `${java.className}.java`, text: java.complete }}
+        .language=${this.language}
+      ></step-copy>
     `;
   }
 
-  #lines(client: Client, code: CodeView): TemplateResult[] {
+  #javaProgram(client: Client): TemplateResult {
+    const { session, language } = this;
+    const files = session.checkJava(client.name)?.files ?? [];
+    return html`<div class="toolbar">
+        ${this.#chooser(client)}
+        ${files.map((file) => html`<step-copy .file=${file} .language=${language}>${files.length > 1 ? file.name : nothing}</step-copy>`)}
+      </div>
+      <step-java .process=${session.javaProcess(client.name, true)} .language=${language}></step-java>
+      <p>${javaMessages[language].interpreter}</p>`;
+  }
+
+  #listing(client: Client, code: CodeView): TemplateResult {
+    const text = codeMessages[this.language];
     const java = this.prefersJava ? code.java : undefined;
     const { line, blocked } = this.clients.find(({ name }) => name === client.name) ?? {};
     const current = java && line !== undefined ? java.lineOf[line] : line;
-    return (java?.lines ?? code.program).map((source, index) => {
-      const content = source.trimStart();
-      return html`<li aria-current=${index === current ? "step" : nothing}>
-        <span class="indent">${source.slice(0, source.length - content.length)}</span>
-        <code>${java ? highlight(content) : content}</code>
-        ${index === current && blocked ? html`<span class="waiting">${codeMessages[this.language].waiting}</span>` : nothing}
-      </li>`;
+    return listing({
+      label: text.listing(this.#title(client.name)),
+      lines: java?.lines ?? code.program,
+      isJava: java !== undefined,
+      current,
+      note: (index) => (index === current && blocked ? text.waiting : undefined),
     });
   }
 
   #choose(event: Event): void {
     if (event.target instanceof HTMLSelectElement) this.chosen = event.target.value;
   }
-
-  async #copy(program: string): Promise<void> {
-    this.copyResult = (await copyText(program, this.renderRoot)) ? "copied" : "copyFailed";
-    // The fallback moves the focus.
-    this.renderRoot.querySelector<HTMLElement>(".copy")?.focus();
-    clearTimeout(this.#copyTimer);
-    this.#copyTimer = setTimeout(() => (this.copyResult = undefined), COPY_FEEDBACK_MS);
-  }
-}
-
-/** In the listing these keys scroll, instead of reaching the lab's shortcuts. */
-function keepScrollKeys(event: KeyboardEvent): void {
-  if (["ArrowUp", "ArrowDown", "PageUp", "PageDown", "Home", "End"].includes(event.key)) event.stopPropagation();
 }

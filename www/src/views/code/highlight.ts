@@ -1,35 +1,46 @@
-// Syntax coloring for one line of generated Java. The generator emits no token that spans lines.
+// Syntax coloring for Java.
 
 import { html, type TemplateResult } from "lit";
 
 const KEYWORDS =
-  "boolean break byte case catch class continue default do double else false final finally for if import instanceof int " +
-  "long new null private public return static switch throw throws true try var void while";
+  "abstract boolean break byte case catch char class continue default do double else enum extends false final finally " +
+  "float for if implements import instanceof int interface long new null package private protected public return short " +
+  "static super switch synchronized this throw throws true try var void volatile while";
 
 /** The name of the group that matches is the token's CSS class. */
 const TOKEN = new RegExp(
   [
-    String.raw`(?<comment>//.*|/\*.*?\*/)`,
-    String.raw`(?<string>"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])')`,
+    String.raw`(?<comment>//.*|/\*[^]*?(?:\*/|$))`,
+    String.raw`(?<string>"""[^]*?(?:"""|$)|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])')`,
     String.raw`(?<number>\b\d[\d_]*L?\b)`,
     String.raw`(?<keyword>\b(?:${KEYWORDS.replaceAll(" ", "|")})\b)`,
   ].join("|"),
   "g",
 );
 
-export function highlight(line: string): (TemplateResult | string)[] {
-  const parts: (TemplateResult | string)[] = [];
+type Part = TemplateResult | string;
+
+/** The parts of each line. A comment or a text block can span lines. */
+export function highlight(lines: string[]): Part[][] {
+  const [text, parts] = [lines.join("\n"), [[]] as Part[][]];
+  const add = (piece: string, draw: (line: string) => Part[]): void =>
+    piece.split("\n").forEach((line, index) => {
+      if (index > 0) parts.push([]);
+      parts.at(-1)?.push(...draw(line));
+    });
   let end = 0;
-  for (const match of line.matchAll(TOKEN)) {
-    const [kind] = Object.entries(match.groups ?? {}).find(([, text]) => text !== undefined) ?? [];
-    parts.push(...breakable(line.slice(end, match.index)), html`<span class=${kind ?? ""}>${match[0]}</span>`);
+  for (const match of text.matchAll(TOKEN)) {
+    const [kind = ""] = Object.entries(match.groups ?? {}).find(([, token]) => token !== undefined) ?? [];
+    add(text.slice(end, match.index), breakable);
+    add(match[0], (token) => [html`<span class=${kind}>${token}</span>`]);
     end = match.index + match[0].length;
   }
-  return [...parts, ...breakable(line.slice(end))];
+  add(text.slice(end), breakable);
+  return parts;
 }
 
 /** Lets a long line wrap after an opening parenthesis or between chained calls, instead of inside a name. */
-function breakable(code: string): (TemplateResult | string)[] {
+function breakable(code: string): Part[] {
   const pieces = code.replace(/\((?!\))|\)(?=\.)/g, "$&\n").split("\n");
   return pieces.flatMap((piece, index) => (index === 0 ? [piece] : [html`<wbr />`, piece]));
 }

@@ -9,6 +9,7 @@ import type { TimelineInfo, Why, WhyStep } from "../../engine/index.js";
 import { seconds } from "../../format.js";
 import { command } from "../../lab/commands.js";
 import { renderMarkup } from "../../markup.js";
+import { javaMessages } from "../../messages/java.js";
 import type { Language } from "../../messages/language.js";
 import { whyMessages } from "../../messages/why.js";
 import { shared } from "../../theme.js";
@@ -76,6 +77,9 @@ export class StepWhy extends LitElement {
         text-align: end;
         text-decoration: underline;
       }
+      li button.line {
+        padding-inline-start: 12ch;
+      }
       .connective {
         color: var(--_soft);
       }
@@ -107,6 +111,13 @@ export class StepWhy extends LitElement {
         <span class="time">${seconds(step.us)}</span>
         <span>${word ? html`<span class="connective">${word}</span>` : nothing} ${linkText(step, this)}</span>
       </button>
+      ${step.javaLine ? this.#line(step.javaLine, step.event) : nothing}
     </li>`;
+  }
+
+  #line([program, line]: [string, number], event: number): TemplateResult {
+    return html`<button class="link line" @click=${() => command(this, { do: "show-line", program, event })}>
+      ${javaMessages[this.language].inFile(program, line)}
+    </button>`;
   }
 }

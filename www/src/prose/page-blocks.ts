@@ -1,4 +1,4 @@
-// Gives the Kafka shell blocks of a page that has `data-step-commands` their controls.
+// Gives the Kafka commands and Java listings of a page that has `data-step-commands` their controls.
 
 import { CodeBlock } from "../code-block.js";
 import { KAFKA_COMMAND } from "../kafka-command.js";
@@ -6,6 +6,8 @@ import { ALL_BLOCKS, type StepCommand } from "./step-command.js";
 
 const SHELL =
   /^(sh|bash|zsh|shell(-?session|script)?|console|terminal|cmd|bat|batch|dos|powershell|text|txt|plain(text)?|none|default)$/;
+
+const KAFKA_JAVA = /kafka|producer|consumer|admin|partitioner|serializer|\bvoid\s+main\b/i;
 
 const controls = new Map<HTMLElement, StepCommand>();
 
@@ -21,7 +23,9 @@ export function addControls(): void {
     const lab = scope?.getAttribute(ALL_BLOCKS) ?? "off";
     if (lab === "off" || controls.has(pre)) continue;
     const block = new CodeBlock(pre);
-    if (!SHELL.test(block.language ?? "sh") || !KAFKA_COMMAND.test(block.text)) continue;
+    const { language = "sh", text, isSetup } = block;
+    if (!(language === "java" ? KAFKA_JAVA.test(text) && !isSetup : SHELL.test(language) && KAFKA_COMMAND.test(text)))
+      continue;
     const command = Object.assign(document.createElement("step-command") as StepCommand, { pre, for: lab });
     controls.set(pre, command);
     block.frame.after(command);

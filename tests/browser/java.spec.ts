@@ -1,0 +1,165 @@
+// Java listings in a page's text, in the playground and in a lesson.
+import { readFileSync } from "node:fs";
+import type { Locator, Page } from "@playwright/test";
+
+import { CSP, button, expect, test } from "./host.js";
+import { axeViolations } from "./lab.js";
+
+const PRODUCER = `for (int i = 1; i <= 2; i++) {
+    var sent = producer.send(new ProducerRecord<>("news", "<b>" + i)).get();
+    System.out.println("sent " + sent);
+}`;
+const CONSUMER = `consumer.subscribe(List.of("news"));
+while (running) {
+    for (var record : consumer.poll(Duration.ofMillis(100))) handle(record);
+}`;
+const PLAYGROUND = '<step-lab mode="playground" experiment="playground-single"></step-lab>';
+
+const pre = (code: string, language = "java"): string =>
+  `<pre><code class="language-${language}">${code.replaceAll("&", "&amp;").replaceAll("<", "&lt;")}\n</code></pre>`;
+const chapter = (...blocks: string[]): string => `<main data-step-commands>${blocks.join("")}</main>`;
+const nth = (page: Page, index: number): Locator => page.locator("step-command").nth(index);
+const currentLine = (within: Locator): Locator => within.locator(".listing [aria-current]");
+const variable = (within: Locator, name: string): Locator => within.locator(`tr:has(th:text-is("${name}")) td`);
+
+test("a consumer says why it waits, and then reads what a producer and a shell block wrote", async ({ host, page }) => {
+  const requests: string[] = [];
+  page.on("request", (request) => requests.push(request.url()));
+  const shell = "echo typed | kafka-console-producer.sh --bootstrap-server localhost:9092 --topic news";
+  await host.open(chapter(pre(CONSUMER), pre(PRODUCER), pre(shell, "sh"), pre("int unrelated = 1;")));
+  const [consumer, producer] = [nth(page, 0), nth(page, 1)];
+  await expect(button(page, "Run")).toHaveCount(3);
+  expect(requests.filter((url) => /\.wasm|library\.bin/.test(url))).toEqual([]);
+  await button(consumer, "Run").click();
+  await expect(consumer.locator(".hint")).toContainText("There are no records in news yet");
+  await button(producer, "Run").click();
+  await expect(producer.locator(".stdout")).toHaveText(["sent news-0@0", "sent news-0@1"]);
+  await expect(producer.getByRole("status")).toHaveText("Finished.");
+  await expect(producer).toContainText("not a JVM");
+  await button(nth(page, 2), "Run").click();
+  await expect(consumer.locator(".stdout")).toHaveText(["news-0@0 <b>1", "news-0@1 <b>2", "news-0@2 typed"]);
+  await expect(consumer.locator(".hint")).toHaveCount(0);
+  expect(await axeViolations(page, "step-command")).toEqual([]);
+  await button(consumer, "Stop").click();
+  await expect(consumer.getByRole("status")).toHaveText("Stopped with Ctrl-C.");
+  await button(consumer, "Reset the page").click();
+  await expect(page.getByRole("log")).toHaveCount(0);
+  await button(producer, "Run").click();
+  await expect(producer.locator(".stdout").first()).toHaveText("sent news-0@0");
+});
+
+test("a listing steps forwards and backwards, in time with the picture", async ({ host, page }) => {
+  await host.open(chapter(pre(PRODUCER)) + PLAYGROUND);
+  const [block, cells] = [nth(page, 0), page.locator("step-lab .cell.record")];
+  const step = async (name: string, line: string): Promise<void> => {
+    await button(block, name).click();
+    await expect(currentLine(block)).toContainText(line);
+  };
+  await step("Step through", "for (int i");
+  await expect(page.locator("main > pre")).toBeHidden();
+  await step("Step", "producer.send");
+  await expect(variable(block, "i")).toHaveText("1");
+  await expect(cells).toHaveCount(0);
+  await step("Step", "println");
+  await expect(variable(block, "sent")).toHaveText("news-0@0");
+  await expect(cells).toHaveText(["<b>1"]);
+  expect(await axeViolations(page, "step-command")).toEqual([]);
+  await step("Step back", "producer.send");
+  await expect(cells).toHaveCount(0);
+
+  await button(block, "Breakpoint on line 3").click();
+  for (const sent of ["news-0@0", "news-0@1"]) {
+    await button(block, "Continue").click();
+    await expect(variable(block, "sent")).toHaveText(sent);
+  }
+  await expect(block.locator(".stdout")).toHaveText(["sent news-0@0"]);
+  await button(block, "Stop stepping").click();
+  await expect(block.getByRole("status")).toHaveText("Finished.");
+  await expect(page.locator("main > pre")).toBeVisible();
+});
+
+test("a paused program says what its call waits for", async ({ host, page }) => {
+  await host.open(chapter(pre(CONSUMER.replace("100", "60_000"))));
+  await button(page, "Run").click();
+  await expect(page.locator(".hint")).toBeVisible();
+  await button(page, "Step through").click();
+  await expect(page.locator("step-java")).toContainText("main waits for records in poll");
+  await expect(currentLine(nth(page, 0))).toContainText("consumer.poll");
+});
+
+test("a listing uses hidden set-up and another block's class, and shows its complete file", async ({ host, page }) => {
+  const partitioner = `public class Last implements Partitioner {
+    public int partition(String topic, Object key, byte[] keyBytes, Object value, byte[] valueBytes, Cluster cluster) {
+      System.out.println("choosing for " + value);
+      return cluster.partitionCountForTopic(topic) - 1;
+    }
+    public void configure(Map<String, ?> configs) {}
+    public void close() {}
+  }`;
+  const listing = `props.put("partitioner.class", "com.shop.Last");
+try (var own = new KafkaProducer<String, String>(props)) { own.send(new ProducerRecord<>("t", order)); }`;
+  const setup = `<div data-step-setup hidden>${pre('String order = "tea";')}</div>`;
+  await host.open(chapter(pre(partitioner), pre("@KafkaListener void on(String value) {}"), setup, pre(listing)));
+  await button(nth(page, 0), "Run").click();
+  await expect(nth(page, 0).getByRole("status")).toContainText("no statements to run");
+  await button(nth(page, 1), "Run").click();
+  await expect(nth(page, 1).getByRole("alert")).toContainText(/Line 1: .*Spring.*live view/);
+  await button(nth(page, 2), "Run").click();
+  await expect(nth(page, 2).locator(".stdout").first()).toHaveText("choosing for tea");
+  await button(nth(page, 2), "Complete file").click();
+  await expect(page.getByRole("group", { name: "Listing.java" })).toContainText(/import .*String order.*void main/s);
+  await expect(page.getByRole("group", { name: "Last.java" })).toContainText("package com.shop;");
+});
+
+test("a removed API is corrected with one click, and an edit runs", async ({ host, page }) => {
+  await host.open(chapter(pre("System.out.println(consumer.poll(100).count());")));
+  await button(page, "Run").click();
+  await page.getByRole("button", { name: "Change it to poll(Duration.ofMillis(100))" }).click();
+  await expect(page.locator(".stdout")).toHaveText(["0"]);
+  await expect(page.getByRole("status")).toHaveText("Finished.");
+  await page.getByRole("textbox").fill("f(); void f() { f(); }");
+  await page.getByRole("textbox").press("Control+Enter");
+  await expect(page.locator(".stderr").first()).toContainText("java.lang.StackOverflowError");
+});
+
+test("a busy loop can be stopped, because the page stays responsive", async ({ host, page }) => {
+  await host.open(chapter(pre('System.out.println("producer"); for (long i = 0; ; i++) {}')));
+  await button(page, "Run").click();
+  await expect(page.locator(".stdout")).toHaveText(["producer"]);
+  await button(page, "Stop").click();
+  await expect(page.getByRole("status")).toHaveText("Stopped with Ctrl-C.");
+});
+
+test("the playground edits a program, keeps it, and leads from a record to its line", async ({ host, page }) => {
+  await host.open(PLAYGROUND);
+  const [panel, editor] = [page.locator("step-java-panel"), page.getByRole("textbox", { name: "App1" })];
+  await button(page, "+ Java program").click();
+  await editor.press("Control+End");
+  await editor.pressSequentially("props.getProp");
+  await expect(page.getByRole("option", { name: /getProperty/ }).first()).toBeVisible();
+  await editor.press("Escape");
+  await expect(panel.getByRole("list")).toContainText("Line 9:");
+  await page.reload();
+  await page.getByRole("tab", { name: "Java" }).click();
+  await expect(editor).toContainText("props.getProp");
+
+  await editor.fill(PRODUCER);
+  await button(panel, "Run").click();
+  await expect(panel.getByRole("status")).toHaveText("Finished.");
+  await page.reload();
+  await page.locator(".cell.record").first().click();
+  await button(page, "App1, line 2").click();
+  await expect(currentLine(panel)).toContainText("producer.send");
+  await expect(variable(panel, "i")).toHaveText("1");
+});
+
+test("a lesson's Java client follows its knob, and the Code tab has its line and variables", async ({ host, page }) => {
+  host.policy = `${CSP}; style-src 'unsafe-inline'`;
+  host.files.set("/lesson.toml", readFileSync(new URL("../java/java-clients.toml", import.meta.url), "utf8"));
+  await host.open('<step-lab src="/lesson.toml" knobs="acks=1" step="2" view="code"></step-lab>');
+  const lab = page.locator("step-lab");
+  await expect(currentLine(lab)).toContainText("producer.send");
+  await expect(variable(lab, "i")).toHaveText("5");
+  await page.getByRole("tab", { name: "Cluster" }).click();
+  await expect(lab.locator(".brokers .cell.lost")).toHaveCount(3);
+});

@@ -1,0 +1,23 @@
+// Packs the Java interpreter's class library into the file that the page downloads.
+import { readFileSync, readdirSync } from "node:fs";
+import { join, sep } from "node:path";
+import { gzipSync } from "node:zlib";
+
+import type { JavaLibrary } from "../pkg/steplog.js";
+import { JAVA_LIBRARY } from "../src/engine/java-library.js";
+import { root } from "./root.mjs";
+import { writeFile } from "./write-file.js";
+
+export const JAVA_SOURCES = "crate/java";
+
+/** In the order of the native build, which decides the numbers of the classes. */
+export function readJavaLibrary(): JavaLibrary {
+  const directory = join(root, JAVA_SOURCES);
+  const paths = readdirSync(directory, { recursive: true, encoding: "utf8" }).map((path) => path.replaceAll(sep, "/"));
+  const names = paths.filter((path) => path.endsWith(".java")).sort();
+  return names.map((name) => [name, readFileSync(join(directory, name), "utf8")]);
+}
+
+export function writeJavaLibrary(): void {
+  writeFile(join(root, "www/public", JAVA_LIBRARY), gzipSync(JSON.stringify(readJavaLibrary()), { level: 9 }));
+}

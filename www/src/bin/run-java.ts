@@ -1,0 +1,49 @@
+// `steplog run` for Java files. Standard output is only the programs'.
+
+import { statSync, writeSync } from "node:fs";
+
+import { checkJavaArguments, runJavaCommand } from "../../pkg/steplog.js";
+import { messageOf } from "../error-message.js";
+import type { Language } from "../messages/language.js";
+import { UsageError } from "./command.js";
+import { readExperiment } from "./experiment-file.js";
+import { loadEngine, loadJava } from "./experiment.js";
+import { printOutput } from "./output.js";
+
+export interface JavaOptions {
+  brokers: number;
+  topics: string[];
+  seed: bigint | undefined;
+  untilUs: number | undefined;
+  lang: Language;
+  /** The given options that only experiments have. */
+  others: string[];
+}
+
+/** A directory of such a name holds an experiment. */
+export function isJavaFile(path: string): boolean {
+  return path.endsWith(".java") && !statSync(path, { throwIfNoEntry: false })?.isDirectory();
+}
+
+export function runJava(paths: string[], { seed, lang, others, ...cluster }: JavaOptions): number {
+  loadEngine();
+  try {
+    checkJavaArguments(paths, others);
+  } catch (error) {
+    throw new UsageError((_, language) => messageOf(error, language));
+  }
+  loadJava();
+  const files = paths.map((path): [string, string] => [path, readExperiment(path)]);
+  return printOutput(runJavaCommand({ files, ...cluster }, seed, lang, print));
+}
+
+/** The engine blocks the event loop, so a stream would hold all output until the end. It ignores a closed pipe. */
+function print(text: string, isError: boolean): void {
+  const bytes = Buffer.from(text);
+  for (let written = 0; written < bytes.length;)
+    try {
+      written += writeSync(isError ? 2 : 1, bytes, written);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "EAGAIN") return;
+    }
+}

@@ -1,0 +1,157 @@
+// What the playground's editors share: CodeMirror in our colors, and the list of errors below it.
+
+import { autocompletion, type CompletionSource } from "@codemirror/autocomplete";
+import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
+import { HighlightStyle, StreamLanguage, syntaxHighlighting, type StreamParser } from "@codemirror/language";
+import { linter, type Diagnostic } from "@codemirror/lint";
+import { EditorView, keymap, lineNumbers } from "@codemirror/view";
+import { tags } from "@lezer/highlight";
+import { css, html, nothing } from "lit";
+
+import type { Language } from "../messages/language.js";
+import { playgroundMessages } from "../messages/playground.js";
+import { withInlineCode } from "./inline-code.js";
+
+const LINT_DELAY_MS = 300;
+
+const highlighting = HighlightStyle.define([
+  { tag: tags.string, color: "var(--_data)" },
+  { tag: [tags.number, tags.bool], color: "var(--_fetch)" },
+  { tag: [tags.atom, tags.keyword], color: "var(--_ack)", fontWeight: "600" },
+  { tag: tags.propertyName, color: "var(--_accent)" },
+  { tag: tags.comment, color: "var(--_soft)", fontStyle: "italic" },
+]);
+
+const theme = EditorView.theme({
+  "&": { height: "100%", fontSize: "12px" },
+  "&.cm-focused": { outline: "none" },
+  ".cm-scroller": { fontFamily: "var(--_mono)" },
+  ".cm-content": { caretColor: "var(--_ink)" },
+  ".cm-gutters": { border: "0", backgroundColor: "var(--_panel)", color: "var(--_soft)" },
+  // CodeMirror's own underline is a data: image, which a strict Content Security Policy refuses.
+  ".cm-lintRange-error": { backgroundImage: "none", textDecoration: "underline wavy var(--_lost)" },
+  ".cm-lintRange-warning": { backgroundImage: "none", textDecoration: "underline wavy var(--_warn)" },
+  ".cm-tooltip": { border: "1px solid var(--_lane)", backgroundColor: "var(--_bg)" },
+});
+
+interface Options {
+  root: ShadowRoot;
+  parent: Element;
+  text: string;
+  label: string;
+  syntax: StreamParser<unknown>;
+  complete: CompletionSource;
+  check(): Diagnostic[];
+  run(): void;
+  changed(): void;
+}
+
+export class CodeEditor {
+  readonly #view: EditorView;
+
+  constructor(options: Options) {
+    const run = (): boolean => (options.run(), true);
+    this.#view = new EditorView({
+      parent: options.parent,
+      root: options.root,
+      doc: options.text,
+      extensions: [
+        lineNumbers(),
+        history(),
+        keymap.of([{ key: "Mod-Enter", run }, ...defaultKeymap, ...historyKeymap]),
+        StreamLanguage.define(options.syntax),
+        syntaxHighlighting(highlighting),
+        autocompletion({ override: [options.complete], icons: false }),
+        linter(() => options.check(), { delay: LINT_DELAY_MS }),
+        theme,
+        EditorView.lineWrapping,
+        EditorView.contentAttributes.of({ "aria-label": options.label, tabindex: "0" }),
+        EditorView.updateListener.of(({ docChanged }) => docChanged && options.changed()),
+      ],
+    });
+  }
+
+  get doc(): EditorView["state"]["doc"] {
+    return this.#view.state.doc;
+  }
+
+  get text(): string {
+    return this.doc.toString();
+  }
+
+  set text(insert: string) {
+    if (insert !== this.text) this.#view.dispatch({ changes: { from: 0, to: this.doc.length, insert } });
+  }
+
+  goTo(position: number): void {
+    this.#view.dispatch({ selection: { anchor: Math.min(position, this.doc.length) }, scrollIntoView: true });
+    this.#view.focus();
+  }
+
+  destroy(): void {
+    this.#view.destroy();
+  }
+}
+
+export interface ListedError {
+  from: number;
+  /** Such as "Line 3:". */
+  where: string;
+  message: string;
+  /** Drawn after the message. */
+  offer?: unknown;
+}
+
+export function errorList(errors: ListedError[], editor: CodeEditor | undefined, language: Language): unknown {
+  const item = ({ from, where, message, offer }: ListedError): unknown =>
+    html`<li>
+      <button class="link" @click=${() => editor?.goTo(from)}>${where} ${withInlineCode(message)}</button> ${offer}
+    </li>`;
+  const label = playgroundMessages[language].editor.errors;
+  return errors.length > 0
+    ? html`<ul aria-label=${label}>
+        ${errors.map(item)}
+      </ul>`
+    : nothing;
+}
+
+export const editorStyles = css`
+  :host {
+    display: flex;
+    flex-direction: column;
+    height: 100%;
+    font-size: 12.5px;
+  }
+  .text {
+    flex: 1;
+    min-height: 0;
+  }
+  .actions,
+  ul {
+    margin: 0;
+    padding: 6px 10px;
+    border-top: 1px solid var(--_line);
+  }
+  .actions {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 6px;
+  }
+  .actions p {
+    flex-basis: 100%;
+    margin: 0;
+    color: var(--_soft);
+  }
+  ul {
+    max-height: 30%;
+    overflow: auto;
+    background: var(--_lost-fill);
+    list-style: none;
+  }
+  li button.link {
+    min-height: 24px;
+    color: var(--_lost);
+    text-decoration: none;
+    overflow-wrap: anywhere;
+  }
+`;

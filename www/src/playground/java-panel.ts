@@ -1,0 +1,225 @@
+// <step-java-panel>: writes, runs and steps a playground's Java programs.
+
+import type { CompletionContext, CompletionResult } from "@codemirror/autocomplete";
+import { java } from "@codemirror/legacy-modes/mode/clike";
+import type { Diagnostic } from "@codemirror/lint";
+import { LitElement, css, html, nothing, type TemplateResult } from "lit";
+import { property, state } from "lit/decorators.js";
+
+import { customElement } from "../custom-element.js";
+import type { CompileError, JavaCheck, Source } from "../engine/index.js";
+import { checkJava, completeJava } from "../engine/vocabulary.js";
+import { messageOf } from "../error-message.js";
+import type { SavedWork } from "../lab/saved-work.js";
+import { javaMessages } from "../messages/java.js";
+import type { Language } from "../messages/language.js";
+import { shared } from "../theme.js";
+import "../views/java/process-view.js";
+import { completeFiles, javaOutput, positionText, resultStyles } from "../views/java/results.js";
+import { CodeEditor, editorStyles, errorList, type ListedError } from "./code-editor.js";
+import { request } from "./commands.js";
+import { withInlineCode } from "./inline-code.js";
+import type { Button, JavaPrograms } from "./java-programs.js";
+import { outputBoxStyles, terminalStyles } from "./terminal-lines.js";
+
+const starter = (topic: string): string => `props.put("acks", "all");
+try (var producer = new KafkaProducer<String, String>(props)) {
+    for (int i = 1; i <= 3; i++) {
+        var record = new ProducerRecord<String, String>("${topic}", "order-" + i);
+        RecordMetadata sent = producer.send(record).get();
+        System.out.println(record.value() + " is at " + sent);
+    }
+}
+`;
+
+@customElement("step-java-panel")
+export class StepJavaPanel extends LitElement {
+  /** It changes in place, so each of the playground's updates is one of the panel. */
+  @property({ attribute: false, hasChanged: () => true }) programs!: JavaPrograms;
+  /** The program that is shown. It need not have been run. */
+  @property() name = "";
+  /** For a new program. */
+  @property() topic = "";
+  @property({ attribute: false }) saved!: SavedWork;
+  @property() language: Language = "en";
+  @state() private errors: ListedError[] = [];
+  @state() private files: Source[] | undefined;
+  #editor: CodeEditor | undefined;
+  /** Whose text the editor has. */
+  #edited: { programs: JavaPrograms; name: string } | undefined;
+
+  static override styles = [
+    shared,
+    terminalStyles,
+    outputBoxStyles,
+    resultStyles,
+    editorStyles,
+    css`
+      :host {
+        overflow: auto;
+      }
+      .text,
+      step-java {
+        flex: 1;
+        min-height: 150px;
+        --state-height: 100px;
+      }
+      step-java,
+      .complete,
+      .interpreter {
+        padding: 4px 10px;
+      }
+      .actions {
+        align-items: center;
+      }
+      .actions .primary {
+        display: flex;
+        align-items: center;
+        gap: 4px;
+      }
+      .icon {
+        width: 14px;
+        fill: currentColor;
+      }
+      ul {
+        flex: none;
+      }
+      .screen {
+        flex: none;
+        margin: 0;
+        border-radius: 0;
+      }
+      .screen .lines {
+        max-height: 80px;
+      }
+      .interpreter {
+        margin: 0;
+      }
+    `,
+  ];
+
+  override disconnectedCallback(): void {
+    super.disconnectedCallback();
+    this.#editor?.destroy();
+  }
+
+  protected override updated(): void {
+    const { programs, name, shadowRoot: root } = this;
+    const parent = root?.querySelector(".text");
+    if (!root || !parent || (this.#edited?.programs === programs && this.#edited.name === name)) return;
+    this.#edited = { programs, name };
+    this.#editor?.destroy();
+    this.#editor = new CodeEditor({
+      root,
+      parent,
+      text: this.saved.javaDrafts[name] ?? programs.process(name)?.files[0]?.text ?? starter(this.topic || "orders"),
+      label: name,
+      syntax: java,
+      complete: (context) => this.#completions(context),
+      check: () => this.#diagnostics(checkJava(this.#sources)),
+      run: () => void this.#attempt(() => this.#start(false)),
+      changed: () => this.#keepDraft(),
+    });
+  }
+
+  /** The edited text, and the files whose classes its last start used. */
+  get #sources(): Source[] {
+    const [own, ...others] = this.programs.process(this.name)?.files ?? [];
+    return [
+      { name: own?.name ?? `${this.name}.java`, text: this.#editor?.text ?? "", setup: own?.setup ?? "" },
+      ...others,
+    ];
+  }
+
+  #keepDraft(): void {
+    const text = this.#editor?.text;
+    const isRun = text === this.programs.process(this.name)?.files[0]?.text;
+    this.saved.javaDrafts = { ...this.saved.javaDrafts, [this.name]: isRun ? undefined : text };
+    this.files = undefined;
+  }
+
+  #diagnostics({ errors, sources }: JavaCheck): Diagnostic[] {
+    const [editor, text] = [this.#editor, javaMessages[this.language]];
+    if (!editor) return [];
+    const diagnose = (error: CompileError): Diagnostic & ListedError => {
+      const { source, line, column, message, correction } = error;
+      const shown = source === 0 && line <= editor.doc.lines ? editor.doc.line(line) : { from: 0, text: "" };
+      const before = Array.from(shown.text)
+        .slice(0, column - 1)
+        .join("");
+      const from = shown.from + before.length;
+      const to = from + (/^[\p{L}\p{N}_$]+|^./u.exec(shown.text.slice(before.length))?.[0].length ?? 0);
+      const offer =
+        correction && source === 0
+          ? html`<button @click=${() => (editor.text = correction.text)}>
+              ${withInlineCode(text.correct(correction.code))}
+            </button>`
+          : nothing;
+      const where = `${positionText(error, sources, text)}:`;
+      return { from, to, severity: "error", message: message[this.language], where, offer };
+    };
+    return (this.errors = errors.map(diagnose));
+  }
+
+  #completions(context: CompletionContext): CompletionResult | null {
+    const word = context.matchBefore(/[\w$]*/);
+    const followsDot = context.matchBefore(/\.[\w$]*/) !== null;
+    if (!word || (word.text === "" && !followsDot && !context.explicit)) return null;
+    return { from: word.from, options: completeJava(this.#sources, context.pos), validFor: /^[\w$]*$/ };
+  }
+
+  /** Undefined if it has errors. */
+  #compile(): JavaCheck | undefined {
+    const check = checkJava(this.#sources);
+    const [first] = this.#diagnostics(check);
+    if (first) this.#editor?.goTo(first.from);
+    return first ? undefined : check;
+  }
+
+  async #start(steps: boolean): Promise<void> {
+    const check = this.#compile();
+    if (!check) return;
+    await this.programs.start(this.name, check.sources, steps);
+    this.#keepDraft();
+  }
+
+  async #attempt(act: () => unknown): Promise<void> {
+    try {
+      await act();
+    } catch (error) {
+      this.errors = [{ from: 0, where: "", message: messageOf(error, this.language) }];
+    }
+  }
+
+  override render(): TemplateResult {
+    const { programs, name, language, files } = this;
+    const [text, process] = [javaMessages[language], programs.process(name)];
+    const isStepped = process !== undefined && programs.isStepped(name);
+    const button: Button = (label, act, style = "") =>
+      html`<button class=${style} @click=${() => this.#attempt(act)}>${label}</button>`;
+    const choose = ({ currentTarget: select }: Event): void => {
+      if (select instanceof HTMLSelectElement) request(select, { do: "show-java", name: select.value });
+    };
+    const names = [...new Set([...programs.names, ...Object.keys(this.saved.javaDrafts), name])];
+    return html`<div class="actions">
+        <select aria-label=${text.program} @change=${choose}>
+          ${names.map((other) => html`<option .selected=${other === name}>${other}</option>`)}
+        </select>
+        ${programs.buttons(name, (steps) => this.#start(steps), button, language)}
+        ${button(text.completeFile, () => (this.files = files ? undefined : this.#compile()?.files), "link")}
+      </div>
+      ${files ? completeFiles(files, language) : nothing}
+      <div class="text" ?hidden=${isStepped || files !== undefined}></div>
+      ${
+        isStepped && !files
+          ? html`<step-java
+              .process=${process}
+              .breakpoints=${programs.breakpoints(name)}
+              .language=${language}
+            ></step-java>`
+          : nothing
+      }
+      ${errorList(this.errors, this.#editor, language)}
+      ${process ? javaOutput(process, programs.isPlaying, language) : html`<p class="interpreter">${text.interpreter}</p>`}`;
+  }
+}

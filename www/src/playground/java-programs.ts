@@ -1,0 +1,125 @@
+// Starts, stops and steps the Java programs of a playground's run, for its panel and for a page's code blocks.
+
+import { html, nothing, type TemplateResult } from "lit";
+
+import type { JavaProcess, Location, Source } from "../engine/index.js";
+import { icon } from "../lab/icons.js";
+import type { RunState } from "../lab/run-state.js";
+import { javaMessages } from "../messages/java.js";
+import type { Language } from "../messages/language.js";
+import type { Breakpoints } from "../views/java/process-view.js";
+import type { LiveRun } from "./live-run.js";
+
+/** Longer than a group takes to remove a crashed member, by default. */
+const SKIP_S = 60;
+
+export const isAlive = (process: JavaProcess | undefined): boolean =>
+  process?.state.kind === "running" || process?.state.kind === "stopping";
+
+/** Draws a button whose action may fail. */
+export type Button = (label: unknown, act: () => unknown, style?: string) => TemplateResult;
+
+export class JavaPrograms {
+  readonly #run: LiveRun;
+  readonly #changed: () => void;
+  readonly #read = new Map<string, { state: RunState; withThreads: boolean; process: JavaProcess | undefined }>();
+
+  constructor(run: LiveRun, changed: () => void) {
+    this.#run = run;
+    this.#changed = changed;
+  }
+
+  get isPlaying(): boolean {
+    return this.#run.playing;
+  }
+
+  get names(): string[] {
+    return this.#run.state.lesson.clients.flatMap(({ name, isJava }) => (isJava ? name : []));
+  }
+
+  /** As it is drawn. Undefined before the program's first start. */
+  process(name: string): JavaProcess | undefined {
+    const { state, session, progress, playing, isClosed } = this.#run;
+    const [read, withThreads] = [this.#read.get(name), this.isStepped(name) && !playing];
+    if (isClosed || progress !== undefined || (read?.state === state && read.withThreads === withThreads))
+      return read?.process;
+    const process = session.javaProcess(name, withThreads);
+    this.#read.set(name, { state, withThreads, process });
+    return process;
+  }
+
+  /** Replaces a program of that name. With `steps`, it pauses before its first line. */
+  async start(name: string, files: Source[], steps: boolean): Promise<void> {
+    const run = this.#run;
+    const isSame = JSON.stringify(this.process(name)?.files) === JSON.stringify(files);
+    if (!isSame || !steps) run.breakpoints.delete(name);
+    if (steps) this.showSteps(name);
+    run.pause();
+    // A restart keeps a second copy of the source out of the link.
+    await run.apply(isSame ? { kind: "client", name, command: "restart" } : { kind: "run-java", name, files }, !steps);
+    if (steps) await run.stepProgram(name, "first");
+    else this.resume();
+  }
+
+  /** Ctrl-C, or after that a kill. */
+  async stop(name: string): Promise<void> {
+    const command = this.process(name)?.state.kind === "stopping" ? "crash" : "close";
+    await this.#run.apply({ kind: "client", name, command });
+    this.resume();
+  }
+
+  resume(): void {
+    if (!this.#run.problem) this.#run.play();
+    this.#changed();
+  }
+
+  isStepped(name: string): boolean {
+    return this.#run.breakpoints.has(name);
+  }
+
+  showSteps(name: string): void {
+    if (!this.isStepped(name)) this.#run.breakpoints.set(name, []);
+    this.#run.pause();
+    this.#changed();
+  }
+
+  leaveSteps(name: string): void {
+    if (this.#run.breakpoints.delete(name)) this.resume();
+  }
+
+  breakpoints(name: string): Breakpoints {
+    const all = this.#run.breakpoints.get(name) ?? [];
+    const indexOf = (at: Location): number =>
+      all.findIndex(({ source, line }) => source === at.source && line === at.line);
+    return {
+      has: (at) => indexOf(at) >= 0,
+      toggle: (at) => void (indexOf(at) >= 0 ? all.splice(indexOf(at), 1) : all.push(at)),
+    };
+  }
+
+  /** `start` compiles the program and starts it. */
+  buttons(name: string, start: (steps: boolean) => unknown, button: Button, language: Language): TemplateResult {
+    const [text, run, process] = [javaMessages[language], this.#run, this.process(name)];
+    const stopLabel = process?.state.kind === "stopping" ? text.kill : text.stop;
+    if (!this.isStepped(name))
+      return isAlive(process)
+        ? html`${button(stopLabel, () => this.stop(name), "primary")}
+          ${button(text.stepThrough, () => this.showSteps(name))}
+          ${run.playing ? nothing : button(text.resume, () => this.resume())}
+          ${process?.idle.length ? button(text.skip(SKIP_S), () => run.skip(SKIP_S * 1e6)) : nothing}`
+        : startButtons(start, button, language);
+    const step = (direction: "next" | "previous") => () => run.stepProgram(name, direction);
+    const pause = (): void => this.showSteps(name);
+    return html`${isAlive(process) ? button(text.step, step("next"), "primary") : button(text.stepThrough, () => start(true), "primary")}
+    ${button(text.stepBack, step("previous"))}
+    ${isAlive(process) ? button(run.playing ? text.pause : text.resume, run.playing ? pause : () => this.resume()) : nothing}
+    ${button(text.leave, () => this.leaveSteps(name), "link")}`;
+  }
+}
+
+/** For a program that is not running. */
+export function startButtons(start: (steps: boolean) => unknown, button: Button, language: Language): TemplateResult {
+  const text = javaMessages[language];
+  return html`${button(html`${icon("play")}${text.run}`, () => start(false), "primary")}
+  ${button(text.stepThrough, () => start(true))}`;
+}

@@ -1,0 +1,46 @@
+// <step-copy>: a button that copies a complete program.
+
+import { LitElement, css, html, type TemplateResult } from "lit";
+import { property, state } from "lit/decorators.js";
+
+import { copyText } from "../../clipboard.js";
+import { customElement } from "../../custom-element.js";
+import { codeMessages } from "../../messages/code.js";
+import type { Language } from "../../messages/language.js";
+import { shared } from "../../theme.js";
+
+const FEEDBACK_MS = 2_000;
+
+@customElement("step-copy")
+export class StepCopy extends LitElement {
+  @property({ attribute: false }) file!: { name: string; text: string };
+  @property() language: Language = "en";
+  @state() private result: "copied" | "copyFailed" | undefined;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  static override styles = [
+    shared,
+    css`
+      button {
+        min-height: 28px;
+        padding: 2px 10px;
+        font-size: 13px;
+      }
+    `,
+  ];
+
+  override render(): TemplateResult {
+    const text = codeMessages[this.language];
+    return html`<button class="copy" title=${text.copyHint(this.file.name)} @click=${this.#copy}>
+      <span aria-live="polite">${text[this.result ?? "copy"]}</span> <slot></slot>
+    </button>`;
+  }
+
+  async #copy(): Promise<void> {
+    this.result = (await copyText(this.file.text, this.renderRoot)) ? "copied" : "copyFailed";
+    // The fallback moves the focus.
+    this.renderRoot.querySelector("button")?.focus();
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => (this.result = undefined), FEEDBACK_MS);
+  }
+}

@@ -1,0 +1,130 @@
+// A program's lines, with the current one marked and kept in view.
+
+import { css, html, nothing, type TemplateResult } from "lit";
+import { guard } from "lit/directives/guard.js";
+
+import { highlight } from "./highlight.js";
+
+/** Kept visible above and below the current line. */
+const CONTEXT_PX = 30;
+
+export interface Listing {
+  label: string;
+  lines: string[];
+  isJava: boolean;
+  /** An index into `lines`, as below. */
+  current: number | undefined;
+  /** Drawn before a line. */
+  gutter?: (index: number) => unknown;
+  /** Drawn after a line. */
+  note: (index: number) => string | undefined;
+}
+
+export function listing({ label, lines, isJava, current, gutter, note }: Listing): TemplateResult {
+  const contents = lines.map((line) => line.trimStart());
+  const text = lines.join("\n");
+  let highlighted: ReturnType<typeof highlight> | undefined;
+  const code = (index: number): unknown => (isJava ? (highlighted ??= highlight(contents))[index] : contents[index]);
+  return html`<div class="listing" role="group" tabindex="0" aria-label=${label} @keydown=${keepScrollKeys}>
+    <ol>
+      ${lines.map(
+        (line, index) =>
+          html`<li aria-current=${index === current ? "step" : nothing}>
+            ${gutter?.(index)}
+            <span class="indent">${line.slice(0, line.length - line.trimStart().length)}</span>
+            <code>${guard([text, isJava], () => code(index))}</code>
+            ${note(index) ? html`<span class="waiting">${note(index)}</span>` : nothing}
+          </li>`,
+      )}
+    </ol>
+  </div>`;
+}
+
+/** Scrolls only when the current line changes, so that the reader can look around. */
+export class ListingScroll {
+  #revealed = "";
+
+  /** Call after each render. `key` names the program. */
+  follow(root: ParentNode, key: string): void {
+    const listing = root.querySelector(".listing");
+    const line = listing?.querySelector<HTMLElement>("[aria-current]");
+    const position = `${key} ${line?.offsetTop}`;
+    if (!listing || position === this.#revealed) return;
+    this.#revealed = position;
+    if (!line) return;
+    // Scrolls only the listing. `scrollIntoView` would also scroll the host page.
+    const [top, bottom] = [line.offsetTop - CONTEXT_PX, line.offsetTop + line.offsetHeight + CONTEXT_PX];
+    if (top < listing.scrollTop || bottom > listing.scrollTop + listing.clientHeight)
+      listing.scrollTop = line.offsetTop - listing.clientHeight / 2;
+  }
+}
+
+/** In the listing these keys scroll, instead of reaching the lab's shortcuts. */
+function keepScrollKeys(event: KeyboardEvent): void {
+  if (["ArrowUp", "ArrowDown", "PageUp", "PageDown", "Home", "End"].includes(event.key)) event.stopPropagation();
+}
+
+export const listingStyles = css`
+  .listing {
+    position: relative;
+    flex: 1;
+    min-height: 0;
+    border-radius: 6px;
+    background: var(--_panel);
+    overflow: auto;
+    scrollbar-width: thin;
+  }
+  .listing:focus-visible {
+    outline-offset: -2px;
+  }
+  .listing ol {
+    margin: 0;
+    padding: 6px 0;
+    list-style: none;
+    font: 12px/1.65 var(--_mono);
+  }
+  .listing li {
+    display: flex;
+    min-height: 1.65em;
+    padding: 0 8px;
+    border-inline-start: 3px solid transparent;
+  }
+  .listing li[aria-current] {
+    border-color: var(--_accent);
+    background: var(--_mark);
+  }
+  .listing li[aria-current] span {
+    color: var(--_ink);
+  }
+  .indent {
+    white-space: pre;
+  }
+  .listing code {
+    min-width: 0;
+    padding: 0 0 0 2ch;
+    background: none;
+    font: inherit;
+    text-indent: -2ch;
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
+  }
+  .keyword {
+    color: var(--_ack);
+  }
+  .string {
+    color: var(--_data);
+  }
+  .number {
+    color: var(--_fetch);
+  }
+  .comment {
+    color: var(--_soft);
+  }
+  .waiting {
+    flex: none;
+    margin-inline-start: auto;
+    padding-inline-start: 1ch;
+    font-family: var(--_sans);
+    font-style: italic;
+  }
+`;

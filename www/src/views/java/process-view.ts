@@ -1,0 +1,197 @@
+// <step-java>: a Java program at the position, with the line of each thread, the variables of one, and breakpoints.
+
+import { LitElement, css, html, nothing, type TemplateResult } from "lit";
+import { property, state } from "lit/decorators.js";
+
+import { customElement } from "../../custom-element.js";
+import type { JavaProcess, Location, ThreadState } from "../../engine/index.js";
+import { codeMessages } from "../../messages/code.js";
+import { javaMessages } from "../../messages/java.js";
+import type { Language } from "../../messages/language.js";
+import { withInlineCode } from "../../playground/inline-code.js";
+import { shared } from "../../theme.js";
+import { ListingScroll, listing, listingStyles } from "../code/listing.js";
+import { waitText } from "./waits.js";
+
+export interface Breakpoints {
+  has(at: Location): boolean;
+  toggle(at: Location): void;
+}
+
+@customElement("step-java")
+export class StepJava extends LitElement {
+  @property({ attribute: false }) process!: JavaProcess;
+  /** Without them, the lines have only numbers. */
+  @property({ attribute: false }) breakpoints: Breakpoints | undefined;
+  @property() language: Language = "en";
+  /** The reader's choice of a thread, which holds until the position changes. */
+  @state() private chosen: { number: number; clockUs: number } | undefined;
+  readonly #scroll = new ListingScroll();
+
+  static override styles = [
+    shared,
+    listingStyles,
+    css`
+      :host {
+        display: flex;
+        flex-direction: column;
+        gap: 6px;
+        min-height: 0;
+        font-size: 12.5px;
+      }
+      .listing {
+        flex: 0 1 auto;
+        min-height: 60px;
+      }
+      .listing li {
+        padding-inline-start: 0;
+      }
+      .gutter,
+      button.gutter {
+        flex: none;
+        align-self: start;
+        width: 5ch;
+        margin-inline-end: 1ch;
+        padding: 0 1ch 0 0;
+        border: 0;
+        border-radius: 0 10px 10px 0;
+        background: none;
+        color: var(--_soft);
+        text-align: end;
+      }
+      button.gutter:hover {
+        background: var(--_line);
+      }
+      button.gutter[aria-pressed="true"] {
+        background: var(--_lost);
+        color: var(--_on-accent);
+        font-weight: 600;
+      }
+      .state {
+        /* Its height does not follow its content, so the buttons below it stay where they are. */
+        flex: 1 0 var(--state-height, 120px);
+        min-height: 0;
+        overflow: auto;
+        scrollbar-width: thin;
+      }
+      p,
+      ul {
+        margin: 0;
+        padding: 0;
+        list-style: none;
+        color: var(--_soft);
+      }
+      ul button.link[aria-pressed="true"] {
+        color: var(--_ink);
+        font-weight: 600;
+        text-decoration: none;
+      }
+      table {
+        border-collapse: collapse;
+        font: 12px/1.5 var(--_mono);
+      }
+      th,
+      td {
+        padding: 0 1ch 0 0;
+        text-align: start;
+        vertical-align: top;
+      }
+      th {
+        color: var(--_accent);
+        font-weight: 400;
+      }
+      td {
+        overflow-wrap: anywhere;
+      }
+    `,
+  ];
+
+  /** A client's own thread is listed only while it runs the program's code. */
+  get #threads(): ThreadState[] {
+    return this.process.threads.filter(({ line }, index) => line !== undefined || index === 0);
+  }
+
+  get #thread(): ThreadState | undefined {
+    const { chosen } = this;
+    const isChosen = ({ number }: ThreadState): boolean =>
+      number === chosen?.number && chosen.clockUs === this.process.clockUs;
+    return this.#threads.find(isChosen) ?? this.#threads.find(({ isCurrent }) => isCurrent) ?? this.#threads[0];
+  }
+
+  /** While time runs there are no threads, and only the first file's line is known. */
+  get #location(): Location | undefined {
+    const { state, line, threads } = this.process;
+    if (state.kind === "stopped") return state.at;
+    if (threads.length > 0) return this.#thread?.line;
+    return line === undefined || state.kind === "killed" ? undefined : { source: 0, line };
+  }
+
+  override render(): TemplateResult {
+    const text = javaMessages[this.language];
+    const { source = 0, line = 0 } = this.#location ?? {};
+    const file = this.process.files[source];
+    const threadsAt = (index: number): ThreadState[] =>
+      this.#threads.filter((thread) => thread.line?.source === source && thread.line.line === index + 1);
+    const note = ({ name, wait }: ThreadState): string =>
+      [this.#threads.length > 1 && name, wait && codeMessages[this.language].waiting].filter(Boolean).join(" ");
+    return html`${source > 0 ? html`<p>${file?.name}</p>` : nothing}
+      ${listing({
+        label: codeMessages[this.language].listing(file?.name ?? ""),
+        lines: file?.text.trimEnd().split("\n") ?? [],
+        isJava: true,
+        current: line - 1,
+        gutter: (index) => this.#gutter({ source, line: index + 1 }),
+        note: (index) => threadsAt(index).map(note).join(", "),
+      })}
+      <div class="state" tabindex="0" role="group" aria-label=${text.threads}>
+        <ul>
+          ${this.#threads.map((thread) => this.#threadItem(thread))}
+        </ul>
+        ${this.#variables()}
+      </div>`;
+  }
+
+  protected override updated(): void {
+    this.#scroll.follow(this.renderRoot, this.process.files[this.#location?.source ?? 0]?.name ?? "");
+  }
+
+  #gutter(at: Location): TemplateResult {
+    const { breakpoints } = this;
+    if (!breakpoints) return html`<span class="gutter">${at.line}</span>`;
+    const toggle = (): void => {
+      breakpoints.toggle(at);
+      this.requestUpdate();
+    };
+    const label = javaMessages[this.language].breakpoint(at.line);
+    return html`<button class="gutter" aria-label=${label} aria-pressed=${breakpoints.has(at)} @click=${toggle}>
+      ${at.line}
+    </button>`;
+  }
+
+  #threadItem(thread: ThreadState): unknown {
+    const text = javaMessages[this.language];
+    const { number, name, wait, skipsLines } = thread;
+    const { clockUs } = this.process;
+    const activity = wait ? waitText(wait, clockUs, text) : skipsLines ? text.skipsLines : "";
+    if (this.#threads.length === 1) return activity && html`<li><b>${name}</b> ${withInlineCode(activity)}</li>`;
+    const choose = (): void => void (this.chosen = { number, clockUs });
+    return html`<li>
+      <button class="link" aria-pressed=${thread === this.#thread} @click=${choose}>${name}</button>
+      ${withInlineCode(activity)}
+    </li>`;
+  }
+
+  #variables(): unknown {
+    const [text, thread] = [javaMessages[this.language], this.#thread];
+    if (!thread?.variables.length) return this.breakpoints ? html`<p>${text.breakpointHint}</p>` : nothing;
+    return html`<table aria-label=${text.variables(thread.name)}>
+      ${thread.variables.map(
+        ({ name, value }) =>
+          html`<tr>
+            <th scope="row">${name}</th>
+            <td>${value}</td>
+          </tr>`,
+      )}
+    </table>`;
+  }
+}

@@ -1,0 +1,101 @@
+// What follows a Java program's listing: its output and state, and its complete files.
+
+import { css, html, nothing, type TemplateResult } from "lit";
+
+import type { CompileError, JavaProcess, Location, PrintedLine, Source } from "../../engine/index.js";
+import { javaMessages, type JavaMessages } from "../../messages/java.js";
+import type { Language } from "../../messages/language.js";
+import { proseMessages } from "../../messages/prose.js";
+import { withInlineCode } from "../../playground/inline-code.js";
+import "../code/copy-button.js";
+
+/** Drawing more would slow down a program that prints without a pause. */
+const PLAYING_LINES_MAX = 200;
+
+/** The lines of a set-up are numbered after those of its listing. */
+export function positionText({ source, line }: Location | CompileError, files: Source[], text: JavaMessages): string {
+  const { name = "", text: listing = "", setup } = files[source] ?? {};
+  const inSetup = line - listing.split("\n").length;
+  if (source > 0) return text.inFile(name, line);
+  return setup && inSetup > 0 ? text.inSetup(inSetup) : text.line(line);
+}
+
+function stateLine({ state, files }: JavaProcess, isPlaying: boolean, language: Language): TemplateResult {
+  const text = javaMessages[language];
+  switch (state.kind) {
+    case "stopped":
+      return html`<p class="stderr" role="alert">
+        ${state.at ? `${positionText(state.at, files, text)}: ` : nothing}${withInlineCode(state.why[language])}
+      </p>`;
+    case "exited":
+      return html`<p role="status">${text.exited(state.code)}</p>`;
+    case "killed":
+      return html`<p role="status">${text.killed}</p>`;
+    default:
+      return html`<p role="status">${isPlaying ? text[state.kind] : text.paused}</p>`;
+  }
+}
+
+/** Equal lines of standard error are counted, or the frames of a StackOverflowError would hide its name. */
+function printedLines(lines: PrintedLine[], language: Language): TemplateResult[] {
+  const runs: { line: PrintedLine; count: number }[] = [];
+  for (const line of lines) {
+    const last = runs.at(-1);
+    if (line.isError && last?.line.isError && last.line.text === line.text) last.count++;
+    else runs.push({ line, count: 1 });
+  }
+  return runs.map(({ line: { text, isError }, count }) => {
+    const times = count > 1 ? html` <i>${javaMessages[language].times(count)}</i>` : nothing;
+    return html`<pre class=${isError ? "stderr" : "stdout"}>${text}${times}</pre>`;
+  });
+}
+
+/** It needs `terminalStyles`, `outputBoxStyles` and `resultStyles`. */
+export function javaOutput(process: JavaProcess, isPlaying: boolean, language: Language): TemplateResult {
+  const lines =
+    isPlaying && process.state.kind === "running" ? process.output.slice(-PLAYING_LINES_MAX) : process.output;
+  return html`<div class="screen">
+    <div class="lines" tabindex="0" role="log" aria-label=${proseMessages[language].output}>
+      <div>${printedLines(lines, language)}</div>
+    </div>
+    ${process.idle.map((why) => html`<pre class="hint">${withInlineCode(why[language])}</pre>`)}
+    ${stateLine(process, isPlaying, language)}
+  </div>`;
+}
+
+export function completeFiles(files: Source[], language: Language): TemplateResult {
+  return html`<div class="complete">
+    <p>${javaMessages[language].completeFileHint}</p>
+    ${files.map(
+      (file) =>
+        html`<header><b>${file.name}</b> <step-copy .file=${file} .language=${language}></step-copy></header>
+          <pre tabindex="0" role="group" aria-label=${file.name}>${file.text}</pre>`,
+    )}
+  </div>`;
+}
+
+export const resultStyles = css`
+  .screen p.stderr {
+    color: #ffb0a8;
+  }
+  .complete header {
+    display: flex;
+    align-items: center;
+    justify-content: space-between;
+    margin-block: 4px;
+  }
+  .complete pre {
+    max-height: 360px;
+    padding: 8px 12px;
+    border-radius: 8px;
+    background: var(--_panel);
+    font: 12px/1.55 var(--_mono);
+    overflow: auto;
+  }
+  .complete p,
+  .interpreter {
+    margin: 4px 0 0;
+    color: var(--_soft);
+    font-size: 12px;
+  }
+`;
