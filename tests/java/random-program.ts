@@ -12,7 +12,7 @@ const LITERALS: Record<string, string[]> = {
   float: ["0f", "-0f", "0.1f", "2.5f", "1e10f", "16777217f"],
   double: ["0.0", "0.1", "-2.75", "1e-7", "1e19", "1.7976931348623157E308"],
 };
-const BLOCKS = 12;
+const BLOCKS = 7;
 
 export class Random {
   #state: number;
@@ -78,8 +78,11 @@ class Generator extends Random {
     const body = (more = exits): string =>
       `{ ${Array.from({ length: 1 + this.below(3) }, () => this.statement(depth - 1, more)).join("\n")} }`;
     const name = `n${this.#names++}`;
+    const others = ["null", '"text"', `generic(${this.number(0)})`];
     const simple = [
       () => `show(${this.number(3)});`,
+      () => `boxed(${this.number(2)});`,
+      () => `boxed(${this.condition(1)} ? ${this.number(1)} : ${this.pick(others)});`,
       () =>
         `System.out.println("" + ${this.number(1)} + (${this.condition(2)}) + (${this.number(1)} + ${this.number(1)}));`,
       () => `if (${this.condition(1)}) ${this.pick(exits)};`,
@@ -112,6 +115,8 @@ ${each((type, value) => `static ${type} ${type}Field = ${value()}; static ${type
 ${each((type, value) => (BOXES[type] ? `static ${BOXES[type]} ${type}Box = ${value()};` : ""))}
 ${each((type) => `static void show(${type} value) { System.out.println("${type} " + ${type === "char" ? "+" : ""}value); }`)}
 ${each((type) => `static ${type} same(${type} value) { return value; }`)}
+static <T> T generic(T value) { return value; }
+static void boxed(Object value) { System.out.println(value instanceof Character c ? "Character " + +c : value == null ? null : value.getClass() + " " + value); }
 static class Closing implements AutoCloseable { public void close() { show(intField++); } }
 ${blocks.map((block, index) => `static void block${index}() {\n${each((type, value) => `${type} ${type}1 = ${value()};`)}\n${block}\n}`).join("\n")}
 public static void main(String[] args) {

@@ -38,6 +38,7 @@ pub(super) fn keep_classes(outlines: &mut [Outline<'_>], library: &Library) {
         // A text may quote Kafka's `Partitioner`, or have an example class that is called `Producer`.
         let hides = |name: &str, text: &str| {
             earlier.iter().any(|other| other.classes().any(|class| class == name))
+                || library.packages_with(name).any(|package| outline.package.as_deref() == Some(package))
                 || (first.lacks_imports()
                     && library.packages_with(name).next().is_some()
                     && (text.starts_with("interface") || first.has(&[name, "<"])))

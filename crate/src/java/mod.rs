@@ -18,12 +18,11 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use self::bytecode::Bytecode;
 pub(crate) use self::completion::Completion;
-pub(crate) use self::correction::Correction;
 pub(crate) use self::dependencies::needed_sources;
-pub(crate) use self::driver::{CompileError, Compiled, Library};
+pub(crate) use self::driver::{CompileError, Library};
 pub(crate) use self::fragment::Context;
 pub use self::machine::Location;
-pub(crate) use self::machine::{BlockedCall, Caller, Clock, Data, Exit, Host, Machine, Stream, ThreadState, Variable};
+pub(crate) use self::machine::{Caller, Clock, Data, Exit, Host, Machine, Stream, ThreadState};
 pub(crate) use self::syntax::Outline;
 
 /// The library's own package, which programs cannot use.

@@ -7,7 +7,7 @@ use super::code::{Code, code};
 use super::expressions::Typed;
 use super::lambdas::{Functional, is_functional};
 use super::overloads::{Candidates, Selected, parameter_at};
-use super::symbols::{ClassId, MethodId};
+use super::symbols::{ClassId, MethodId, Place};
 use super::types::Type;
 use super::variables::Qualifier;
 use super::{Checked, Compiler};
@@ -21,7 +21,7 @@ const TYPE_PARTS_MAX: usize = 200;
 
 pub enum Argument<'a> {
     Typed(Typed),
-    /// A `switch` or conditional of a primitive type, whose branches a parameter may box separately.
+    /// A `switch` or conditional with numbers in its branches, which a parameter converts separately.
     Choice(Typed, &'a Expression),
     Function(Functional<'a>),
     Call(Box<Call<'a>>),
@@ -62,7 +62,7 @@ impl<'a> Compiler<'a> {
                 call => self.complete(call, None).map(Argument::Typed),
             },
             _ => self.value(expression, None).map(|typed| {
-                match typed.branches.iter().any(|of| *of != typed.of) && !typed.of.is_reference() {
+                match typed.branches.iter().any(|of| *of != typed.of && self.symbols.unboxed(of).is_some()) {
                     true => Argument::Choice(typed, expression),
                     false => Argument::Typed(typed),
                 }
@@ -192,10 +192,8 @@ impl<'a> Compiler<'a> {
 
     fn begin_creation(&mut self, at: Position, creation: &'a Creation) -> Checked<Call<'a>> {
         let outer = creation.outer.as_ref().map(|outer| self.value(outer, None)).transpose()?;
-        let place = outer
-            .as_ref()
-            .and_then(|outer| outer.of.class())
-            .map_or_else(|| self.scope.place.clone(), |class| self.symbols.inside(class));
+        let class = outer.as_ref().and_then(|outer| outer.of.class());
+        let place = Place { class: class.or(self.scope.place.class), ..self.scope.place.clone() };
         let of = self.symbols.resolve(&creation.class, &place)?;
         let is_diamond =
             matches!(&creation.class, TypeName::Named { arguments: Some(arguments), .. } if arguments.is_empty());
@@ -302,8 +300,8 @@ impl<'a> Compiler<'a> {
         for (index, argument) in arguments.into_iter().enumerate() {
             let parameter = parameter_at(&signature, index, is_spread);
             let typed = match argument {
-                Argument::Choice(_, choice) if parameter.is_reference() => self.value(choice, Some(parameter))?,
-                Argument::Typed(typed) | Argument::Choice(typed, _) => typed,
+                Argument::Choice(_, choice) => self.value(choice, Some(parameter))?,
+                Argument::Typed(typed) => typed,
                 Argument::Call(inner) => self.finish_call(*inner, Some(parameter))?,
                 Argument::Function(function) => self.function_object(&function, parameter)?,
             };
@@ -320,7 +318,7 @@ impl<'a> Compiler<'a> {
         match callee {
             Callee::Method(before, after, receiver) => Ok(Typed {
                 erased: Some(declared.signature.result.clone()).filter(Type::is_reference),
-                is_inferred: declared.type_parameters.contains(&declared.signature.result),
+                is_poly: declared.type_parameters.contains(&declared.signature.result),
                 described: self
                     .scope
                     .has_lines

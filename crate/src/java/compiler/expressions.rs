@@ -25,8 +25,8 @@ pub struct Typed {
     pub described: Option<String>,
     /// The variables of patterns that have a value when it is false, and when it is true.
     pub bindings: [Vec<Local>; 2],
-    /// Whether its type is a type argument of the method that returns it.
-    pub is_inferred: bool,
+    /// Whether its type depends on its target, so that a conditional around it is not numeric.
+    pub is_poly: bool,
     /// The types of the branches of a `switch` or conditional, if a target converts each by itself.
     pub branches: Vec<Type>,
 }
@@ -41,7 +41,7 @@ impl Typed {
             erased: None,
             described: None,
             bindings: Default::default(),
-            is_inferred: false,
+            is_poly: false,
             branches: Vec::new(),
         }
     }

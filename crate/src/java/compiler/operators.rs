@@ -152,21 +152,26 @@ impl<'a> Compiler<'a> {
     pub(super) fn conditional(
         &mut self,
         at: Position,
-        [condition, then, otherwise]: &'a [Expression; 3],
+        parts @ [condition, then, otherwise]: &'a [Expression; 3],
         wanted: Option<&Type>,
     ) -> Checked<Typed> {
         let condition = self.condition(condition)?;
         let then = self.with_bindings(&condition.bindings[1], |this| this.value(then, wanted))?;
         let otherwise = self.with_bindings(&condition.bindings[0], |this| this.value(otherwise, wanted))?;
-        let joined = self.joined_type(&[&then, &otherwise]).unwrap_or(Type::Null);
-        // With a generic method in a branch it is not numeric, even if that returns a box.
-        let is_numeric = [&then, &otherwise]
-            .iter()
-            .all(|side| side.of == Type::Null || (self.symbols.unboxed(&side.of).is_some() && !side.is_inferred))
-            && self.symbols.unboxed(&joined).is_some();
-        let branches = [&then, &otherwise].into_iter().filter(|_| !is_numeric).flat_map(Typed::alternatives).collect();
+        let is_number = |side: &&Typed| {
+            !side.is_poly
+                && side.alternatives().iter().all(|of| *of == Type::Null || self.symbols.unboxed(of).is_some())
+        };
+        let sides = [&then, &otherwise];
+        // A `switch` in a numeric conditional has no target.
+        if sides.iter().all(is_number) && wanted.is_some() && sides.iter().any(|side| !side.branches.is_empty()) {
+            return self.conditional(at, parts, None);
+        }
+        let joined = self.joined_type(&sides).unwrap_or(Type::Null);
+        let is_poly = !sides.iter().all(is_number) || self.symbols.unboxed(&joined).is_none();
+        let branches = sides.into_iter().filter(|_| is_poly).flat_map(Typed::alternatives).collect();
         let of = wanted
-            .filter(|wanted| !is_numeric && wanted.is_reference() && !wanted.has_unknowns())
+            .filter(|wanted| is_poly && !wanted.has_unknowns())
             .map_or(joined, |wanted| wanted.without_wildcard().clone());
         let (then, otherwise) = (self.assigned(then, &of)?, self.assigned(otherwise, &of)?);
         if let (Some(Constant::Number(_, value)), Some(_), Some(_)) =
@@ -174,7 +179,11 @@ impl<'a> Compiler<'a> {
         {
             return Ok(if *value == true.into() { then } else { otherwise });
         }
-        Ok(Typed { branches, ..Typed::new(at, condition.code.then(Code::branch(then.code, otherwise.code)), of) })
+        Ok(Typed {
+            is_poly,
+            branches,
+            ..Typed::new(at, condition.code.then(Code::branch(then.code, otherwise.code)), of)
+        })
     }
 
     /// The type of an expression with these alternatives.

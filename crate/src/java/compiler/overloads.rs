@@ -11,6 +11,7 @@ use crate::message::{Message, message};
 use crate::sorting::SharedSort;
 
 /// The methods that a call may mean.
+#[derive(Clone)]
 pub struct Candidates {
     pub methods: Vec<MethodId>,
     pub receiver: Type,
@@ -45,13 +46,21 @@ impl<'a> Compiler<'a> {
         candidates: &Candidates,
         arguments: &mut [Argument<'a>],
     ) -> Checked<Selected> {
-        let selected = self.choose(at, candidates, arguments)?;
+        let methods =
+            candidates.methods.iter().copied().filter(|one| !self.symbols.methods[*one].is_removed()).collect();
+        let present = Candidates { methods, ..candidates.clone() };
+        let selected = match self.choose(at, &present, arguments) {
+            Err(error) if present.methods != candidates.methods => {
+                self.choose(at, candidates, arguments).or(Err(error))
+            }
+            outcome => outcome,
+        }?;
         let (declared, of) = (&self.symbols.methods[selected.method], &candidates.receiver);
         let (modifiers, method) = (&declared.declaration.modifiers, || self.symbols.method_text(selected.method, of));
         if let Some(replacement) = &modifiers.replacement {
             let error = self.scope.place.error(at, message!("java-removed", method = method()));
             self.errors.push(Error { replacement: Some(replacement.clone()), ..error });
-        } else if self.scope.has_lines && declared.is_unsupported() {
+        } else if !self.symbols.is_library(self.scope.place.unit) && declared.is_unsupported() {
             let owner = self.symbols.text(&self.symbols.erasure(of));
             return self.error(at, message!("java-unsupported-member", owner, name = method()));
         }
@@ -85,12 +94,8 @@ impl<'a> Compiler<'a> {
 
     fn method_list(&self, methods: &[MethodId], receiver: &Type) -> Message {
         const SHOWN_MAX: usize = 8;
-        let methods: Vec<_> = methods
-            .iter()
-            .filter(|method| {
-                !self.symbols.methods[**method].is_removed() && !self.symbols.methods[**method].is_unsupported()
-            })
-            .collect();
+        let methods: Vec<_> =
+            methods.iter().filter(|method| !self.symbols.methods[**method].is_unsupported()).collect();
         let texts =
             methods.iter().take(SHOWN_MAX).map(|method| format!("`{}`", self.symbols.method_text(**method, receiver)));
         Message::list(texts.chain((methods.len() > SHOWN_MAX).then(|| "…".into())).map(Message::verbatim).collect())

@@ -72,6 +72,8 @@ impl<'a> Compiler<'a> {
 
     /// Jumps to `end` after a case with an arrow, and if no case matches. Also returns whether one always does.
     fn cases(&mut self, Switch { on, cases }: &'a Switch, end: usize) -> Checked<(Flow, bool)> {
+        // Each case is linked in a pass over the code before it.
+        self.inference.spend(cases.len() * cases.len() / 8);
         let on = self.value(on, None)?;
         let (at, slot, erased) = (on.at, self.scope.slot(), self.symbols.erasure(&on.of));
         let enumeration =

@@ -9,7 +9,7 @@ mod text;
 
 use std::sync::Arc;
 
-pub(crate) use self::debugger::{BlockedCall, ThreadState, Variable};
+pub(crate) use self::debugger::ThreadState;
 pub use self::host::Location;
 pub(crate) use self::host::{Caller, Clock, Data, Host, Stream};
 

@@ -6,6 +6,9 @@ use super::tree::*;
 use super::{DEPTH_MAX, Parsed, Parser, implied};
 use crate::message::message;
 
+/// A member is found by a linear search.
+const MEMBERS_MAX: usize = 2_000;
+
 impl Parser<'_> {
     pub(super) fn unit(&mut self) -> Parsed<Unit> {
         let mut unit = Unit::default();
@@ -99,6 +102,9 @@ impl Parser<'_> {
             } else if !self.eat(";") {
                 self.nested(|parser| parser.member(class, components))?;
             }
+        }
+        if class.members.len() > MEMBERS_MAX {
+            return Err(self.error(message!("java-too-complex")));
         }
         // Only a class inside code can capture variables.
         if self.depth > 1 {
