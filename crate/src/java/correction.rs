@@ -3,8 +3,8 @@
 use serde::Serialize;
 
 use super::fragment::{Listing, words};
-use super::syntax;
 use super::syntax::tree::{Expression, ExpressionKind, Position};
+use super::syntax::{self, Argument};
 
 /// The text is parsed again for each.
 const CALLS_MAX: usize = 40;
@@ -42,7 +42,7 @@ pub(super) fn correct(listing: &Listing<'_>, replacement: &str, calls: &[Positio
 }
 
 /// `None` if an argument with an effect would be evaluated twice.
-fn fill(replacement: &str, arguments: &[(Expression, &str)]) -> Option<String> {
+fn fill(replacement: &str, arguments: &[Argument<'_>]) -> Option<String> {
     let mut pieces = replacement.split('$');
     let mut code = pieces.next()?.to_string();
     for piece in pieces {

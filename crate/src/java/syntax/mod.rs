@@ -58,8 +58,11 @@ pub(super) fn parse(source: &str, origins: &[LineOrigin]) -> Parsed<Unit> {
     parser.unit()
 }
 
-/// The bytes of the call at a position from its name on, and its arguments with their text.
-pub(super) fn call_at(source: &str, at: Position) -> Option<(Range<usize>, Vec<(Expression, &str)>)> {
+/// An argument of a call, and its text.
+pub(super) type Argument<'a> = (Expression, &'a str);
+
+/// The bytes of the call at a position from its name on, and its arguments.
+pub(super) fn call_at(source: &str, at: Position) -> Option<(Range<usize>, Vec<Argument<'_>>)> {
     let mut parser = Parser::new(source, 1).ok()?;
     parser.next = parser.tokens.iter().position(|token| token.at == at)?;
     parser.eat(".");
