@@ -18,6 +18,7 @@ const TARGETS = new Map([
   ["properties", 1024],
   ["programs", 4096],
   ["expressions", 16384],
+  ["java", 8192],
 ]);
 const INPUT_SECONDS_MAX = 20;
 const MEMORY_MB_MAX = 2048;

@@ -7,6 +7,7 @@ mod batches;
 mod expressions;
 mod frames;
 mod input;
+mod java;
 mod lesson;
 mod programs;
 mod properties;
@@ -23,5 +24,12 @@ pub struct Target {
     pub words: fn() -> Vec<Vec<u8>>,
 }
 
-pub const TARGETS: [Target; 6] =
-    [frames::TARGET, batches::TARGET, segments::TARGET, properties::TARGET, programs::TARGET, expressions::TARGET];
+pub const TARGETS: [Target; 7] = [
+    frames::TARGET,
+    batches::TARGET,
+    segments::TARGET,
+    properties::TARGET,
+    programs::TARGET,
+    expressions::TARGET,
+    java::TARGET,
+];

@@ -1,0 +1,3 @@
+#![no_main]
+
+steplog_fuzz::fuzz!();
