@@ -39,14 +39,17 @@ public final class Class<T> implements Serializable {
     public String getName() { return Vm.className(type); }
     public String getSimpleName() { return Vm.simpleName(type); }
     public boolean isArray() { return getName().startsWith("["); }
-    public boolean isInterface() { return Vm.superclass(type) < 0 && !isArray() && type != Object.class.type; }
+    public boolean isPrimitive() { return " boolean byte char short int long float double void ".contains(" " + getName() + " "); }
+    public boolean isInterface() {
+        return Vm.superclass(type) < 0 && !isArray() && !isPrimitive() && type != Object.class.type;
+    }
     public boolean isInstance(Object object) { return object != null && Vm.isSubtype(Vm.classOf(object), type); }
     public boolean isAssignableFrom(Class<?> other) { return Vm.isSubtype(other.type, type); }
     public T cast(Object object) {
         if (object == null || isInstance(object)) return (T) object;
         throw new ClassCastException("Cannot cast " + object.getClass().getName() + " to " + getName());
     }
-    public String toString() { return (isInterface() ? "interface " : "class ") + getName(); }
+    public String toString() { return (isPrimitive() ? "" : isInterface() ? "interface " : "class ") + getName(); }
 }
 
 public abstract class Enum<E extends Enum<E>> implements Comparable<E>, Serializable {

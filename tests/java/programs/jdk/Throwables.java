@@ -20,7 +20,7 @@ public class Throwables extends Checks {
     public static void main(String[] args) throws Exception {
         Object point = new Point(), text = "text";
         row(point, ((Point) point).clone().x, point.getClass(), Point.class.getSimpleName(), Runnable.class,
-            Object.class,
+            Object.class, int.class, int.class.isInterface(), void.class.isPrimitive(),
             new int[0].getClass(), args.getClass().getSimpleName(), Number.class.isAssignableFrom(Long.class),
             Comparable.class.isInstance(text), text.getClass() == String.class, String.class.cast(null));
         row(Level.valueOf("HIGH"), Level.HIGH.name(), Level.HIGH.compareTo(Level.LOW), Level.HIGH.getDeclaringClass());
