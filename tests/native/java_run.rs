@@ -248,6 +248,14 @@ fn an_experiment_with_java_runs_for_real_and_leaves_existing_topics_alone() {
 }
 
 #[test]
+fn an_experiment_with_an_endless_program_is_told_of_stop_at() {
+    let files = Files::new();
+    let text = "client = [{ name = 'a', kind = 'admin', java = 'Thread.sleep(Long.MAX_VALUE);' }]";
+    let (code, _, stderr) = run(&[&files.write("mine.toml", text)]);
+    assert!(code == 1 && stderr.contains("give it a `stop_at`"), "{code}: {stderr}");
+}
+
+#[test]
 fn on_an_existing_cluster_topics_keep_their_names_and_ctrl_c_runs_the_hooks() {
     let broker = Broker::start(&["--memory", "--set", "group.initial.rebalance.delay.ms=0"]);
     assert_eq!(run(&[PRODUCER, "--bootstrap", &broker.address]), ended(0, SENT, ""));
@@ -267,10 +275,36 @@ fn on_an_existing_cluster_topics_keep_their_names_and_ctrl_c_runs_the_hooks() {
 #[test]
 fn fragments_run_with_the_customary_variables() {
     let fragments = ["Send", "Transaction", "Consumer"].map(|name| format!("tests/java/fragments/{name}.java"));
-    let (code, stdout, stderr) = run(&[&fragments[0], &fragments[1], &fragments[2], "--topic", "orders"]);
+    let (code, stdout, stderr) = run(&[&fragments[0], &fragments[1], &fragments[2], "--until", "20s"]);
     let mut values: Vec<&str> = stdout.lines().filter_map(|line| Some(line.split_once(' ')?.1)).collect();
     values.sort_unstable();
     assert_eq!((code, values), (0, vec!["Order[id=7]", "order a", "order b"]), "{stderr}");
+}
+
+/// With `acks=0`, Kafka reports the offset -1.
+#[test]
+fn the_supplied_producer_has_the_props_that_precede_its_first_use() {
+    let (acks, send) = (r#"props.put("acks", "0");"#, r#"producer.send(new ProducerRecord<>("t", "v")).get()"#);
+    for (before, offset) in [
+        (format!("// A producer\n{acks}"), "-1\n"),
+        (format!("var props = new HashMap<String, Object>(); {acks}"), "-1\n"),
+        (format!("producer.flush(); {acks}"), "0\n"),
+        (format!("{{ var props = new Properties(); {acks} }}"), "0\n"),
+        (format!("{acks} new KafkaProducer<>(props).close();"), "0\n"),
+    ] {
+        let files = Files::new();
+        let fragment = files.write("A.java", &format!("{before}\nSystem.out.println({send}.offset());"));
+        assert_eq!(run(&[&fragment]), ended(0, offset, ""), "{before}");
+    }
+}
+
+#[test]
+fn ctrl_c_ends_a_loop_on_the_supplied_running() {
+    for running in ["running", "running.get()"] {
+        let files = Files::new();
+        let text = format!(r#"while ({running}) consumer.poll(Duration.ofSeconds(1)); System.out.print("end");"#);
+        assert_eq!(run(&[&files.write("A.java", &text), "--until", "10s"]).1, "end");
+    }
 }
 
 #[test]

@@ -29,7 +29,7 @@ java-too-complex = this code is too large or too complex for steplog's Java comp
 
 ## Names
 
-java-unknown-class = cannot find the class `{ $name }`. If it is a library's, steplog's Java interpreter does not have it
+java-unknown-class = cannot find the class `{ $name }`. If it is yours, add its source. If it is a library's, steplog's Java interpreter does not have it
 java-unsupported-class = steplog's Java interpreter does not have `{ $name }`. It has kafka-clients and the core of the JDK. Run other code on a JVM, and watch it with `steplog lab --listen`
 java-foreign = `{ $name }` needs { $library }, which steplog's Java interpreter does not have. Run this code on a JVM, and watch it with `steplog lab --listen`
 java-reflection = reflection

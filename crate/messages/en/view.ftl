@@ -66,6 +66,7 @@ report-unsupported-mode = { $name } does not support the run mode `{ $mode }`: {
 report-at-line = {" "}at line { $line } of its program (`{ $text }`)
 report-client-failed = client { $client } failed{ $place }: { $reason }
 report-client-unfinished = client { $client } did not finish: it is still{ $place }
+report-java-endless = if client { $client } never ends by itself, give it a `stop_at`
 report-time-limit = the run was cut off at the time limit of { $limit }; if it needs longer, raise the limit, e.g. --time-limit { $longer }s
 report-starts-at-latest = client { $client } gets no record from before its group's first fetch; for those, run `alter_config(group { $group }, share.auto.offset.reset=earliest)` in an admin client
 report-missing-flush = client { $client } still had { $pending } of { $total } sends pending when the run ended, which are neither `ok` nor `failed`; end its program with `flush`

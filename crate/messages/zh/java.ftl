@@ -29,7 +29,7 @@ java-too-complex = 这段代码对 steplog 的 Java 编译器来说过大或过�
 
 ## Names
 
-java-unknown-class = 找不到类 `{ $name }`。如果它来自某个类库，则 steplog 的 Java 解释器不提供这个类
+java-unknown-class = 找不到类 `{ $name }`。如果它是你自己的类，请加入它的源码；如果它来自某个类库，则 steplog 的 Java 解释器不提供这个类
 java-unsupported-class = steplog 的 Java 解释器不提供 `{ $name }`。它只有 kafka-clients 和 JDK 的核心部分。其他代码请在 JVM 上运行，并用 `steplog lab --listen` 观察
 java-foreign = `{ $name }` 依赖 { $library }，steplog 的 Java 解释器不提供它。请在 JVM 上运行这段代码，并用 `steplog lab --listen` 观察
 java-reflection = Java 反射

@@ -63,6 +63,7 @@ report-unsupported-mode = { $name } 不支持运行模式 `{ $mode }`：{ $reaso
 report-at-line = 在程序第 { $line } 行（`{ $text }`）
 report-client-failed = 客户端 { $client } { $place }出错：{ $reason }
 report-client-unfinished = 客户端 { $client } 没有结束：仍{ $place }
+report-java-endless = 如果客户端 { $client } 不会自行结束，请为它设置 `stop_at`
 report-time-limit = 运行达到 { $limit } 的时间上限，已中止；如果需要更长时间，请提高上限，例如 --time-limit { $longer }s
 report-starts-at-latest = 客户端 { $client } 收不到共享组首次拉取之前的消息；要读取它们，请在 admin 客户端中执行 `alter_config(group { $group }, share.auto.offset.reset=earliest)`
 report-missing-flush = 运行结束时，客户端 { $client } 的 { $total } 次发送中还有 { $pending } 次未完成，既不算 `ok` 也不算 `failed`；请在程序末尾加上 `flush`

@@ -13,6 +13,8 @@ pub(crate) struct Context {
     pub members: Vec<String>,
     /// The fields among them that `main` closes at its end.
     pub resources: Vec<&'static str>,
+    /// Names and declarations of further resources. Each is opened before the first statement that uses it.
+    pub locals: Vec<(&'static str, String)>,
     /// The classes to import where the library has several of one name.
     pub preferred: Vec<&'static str>,
 }
@@ -121,7 +123,7 @@ impl Listing<'_> {
         if self.outline.parts.iter().any(Part::is_statement) {
             file.separate();
             file.add(1, "void runFragment() throws Exception {");
-            self.copy(file, 2, |part| part.is_statement());
+            self.add_statements(file, context.locals.iter().collect());
             // Statements that are only set-up precede the listing's own `main`.
             let mut own = self.outline.parts.iter().filter(|part| !part.is_setup);
             if !own.clone().any(Part::is_statement)
@@ -140,27 +142,20 @@ impl Listing<'_> {
         file.add(0, "}");
     }
 
-    fn copy(&self, file: &mut Completed, depth: usize, is_wanted: fn(&Part<'_>) -> bool) {
-        for Part { kind, text, at, .. } in self.outline.parts.iter().filter(|part| is_wanted(part)) {
-            let text = match *kind {
-                // A class must be static for Kafka to create it by its name.
-                PartKind::Class { head, is_static: false, .. } if depth > 0 => {
-                    format!("{head}static {}", &text[head.len()..])
-                }
-                PartKind::Class { head, .. } if depth == 0 => {
-                    head.replace("static ", "").replace("private ", "") + &text[head.len()..]
-                }
-                _ => text.to_string(),
-            };
-            for (index, text) in
-                (0..).zip(text.split('\n')).filter(|(index, text)| *index > 0 || !text.trim().is_empty())
-            {
-                let indent = INDENT.repeat(if text.is_empty() { 0 } else { depth });
-                let shift = if index == 0 { at.column as i32 - 1 } else { 0 } - indent.len() as i32;
-                file.origins.push(LineOrigin { line: at.line + index, shift: Some(shift) });
-                file.file.text.extend([&indent, text, "\n"]);
+    fn add_statements(&self, file: &mut Completed, mut unopened: Vec<&(&str, String)>) {
+        let mut depth = 2;
+        for part in self.outline.parts.iter().filter(|part| part.is_statement()) {
+            for (_, declaration) in unopened.extract_if(.., |(name, _)| self.outline.uses(part, name)) {
+                file.add(depth, &format!("try ({declaration}) {{"));
+                depth += 1;
             }
+            file.copy(depth, part);
         }
+        (2..depth).rev().for_each(|depth| file.add(depth, "}"));
+    }
+
+    fn copy(&self, file: &mut Completed, depth: usize, is_wanted: fn(&Part<'_>) -> bool) {
+        self.outline.parts.iter().filter(|part| is_wanted(part)).for_each(|part| file.copy(depth, part));
     }
 }
 
@@ -169,6 +164,25 @@ pub(super) fn words(code: &str) -> impl Iterator<Item = &str> {
 }
 
 impl Completed {
+    fn copy(&mut self, depth: usize, Part { kind, text, at, .. }: &Part<'_>) {
+        let text = match *kind {
+            // A class must be static for Kafka to create it by its name.
+            PartKind::Class { head, is_static: false, .. } if depth > 0 => {
+                format!("{head}static {}", &text[head.len()..])
+            }
+            PartKind::Class { head, .. } if depth == 0 => {
+                head.replace("static ", "").replace("private ", "") + &text[head.len()..]
+            }
+            _ => text.to_string(),
+        };
+        for (index, text) in (0..).zip(text.split('\n')).filter(|(index, text)| *index > 0 || !text.trim().is_empty()) {
+            let indent = INDENT.repeat(if text.is_empty() { 0 } else { depth });
+            let shift = if index == 0 { at.column as i32 - 1 } else { 0 } - indent.len() as i32;
+            self.origins.push(LineOrigin { line: at.line + index, shift: Some(shift) });
+            self.file.text.extend([&indent, text, "\n"]);
+        }
+    }
+
     /// A supplied line counts as the listing's line before it.
     fn add(&mut self, depth: usize, lines: &str) {
         for text in lines.split_inclusive('\n').map(str::trim_end) {

@@ -24,6 +24,19 @@ const HANDLE: &str = r#"static void handle(ConsumerRecord<?, ?> record) {
     System.out.println(record.topic() + "-" + record.partition() + "@" + record.offset() + " " + record.value());
 }"#;
 
+/// Ctrl-C ends the loop, and leaves `main` time to close its clients.
+const SHUTDOWN_HOOK: &str = r#"static {
+    Thread main = Thread.currentThread();
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+        STOP
+        try {
+            main.join(5000);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }, "shutdown"));
+}"#;
+
 /// Of `java.util.function.Consumer` and the like, these are what a text about Kafka means.
 const PREFERRED: &[&str] =
     &["org.apache.kafka.clients.consumer.Consumer", "org.apache.kafka.common.errors.TimeoutException"];
@@ -34,29 +47,36 @@ pub(super) fn customs(fragment: &Outline<'_>, config: &Config, takes_config: &Ce
     if fragment.needs("props") {
         context.members.push("static Properties props = customaryProperties();".to_owned());
     }
-    for (name, declare) in [("producer", producer as fn(&Outline<'_>, &Config) -> String), ("consumer", consumer)] {
-        if fragment.needs(name) {
-            context.members.push(declare(fragment, config));
+    // If it creates a client itself, its `props` are for that.
+    let has_own_client = ["KafkaProducer", "KafkaConsumer"].iter().any(|class| fragment.has(&["new", class]));
+    for client in [producer(fragment, config), consumer(fragment, config)] {
+        let Client { class, name, .. } = client;
+        if !fragment.needs(name) {
+            continue;
+        }
+        let declaration = |changes| format!("{class}<String, String> {name} = customary{class}({changes})");
+        context.members.push(client.factory());
+        if !has_own_client && fragment.prepares("props", name) {
+            context.locals.push((name, declaration("props")));
+        } else {
+            context.members.push(format!("static final {};", declaration("Map.of()")));
             context.resources.push(name);
         }
     }
     if !context.members.is_empty() {
-        let put = |(key, value): (&String, &String)| {
-            format!("    props.put({}, {});\n", string_literal(key), string_literal(value))
-        };
-        context
-            .members
-            .push(format!("{PROPERTIES}{}    return props;\n}}", config.iter().map(put).collect::<String>()));
+        let settings: String = config.iter().map(|(key, value)| put("props", key, value)).collect();
+        context.members.push(format!("{PROPERTIES}{settings}    return props;\n}}"));
         takes_config.set(takes_config.get() || fragment.is_fragment());
     }
     for name in ["log", "logger"].into_iter().filter(|name| fragment.needs(name)) {
         context.members.push(format!("static final Logger {name} = LoggerFactory.getLogger(\"app\");"));
     }
     if fragment.needs("running") {
-        context.members.push(match fragment.has(&["running", "."]) {
-            true => "static final AtomicBoolean running = new AtomicBoolean(true);".to_owned(),
-            false => "static volatile boolean running = true;".to_owned(),
-        });
+        let (declaration, stop) = match fragment.has(&["running", "."]) {
+            true => ("static final AtomicBoolean running = new AtomicBoolean(true);", "running.set(false);"),
+            false => ("static volatile boolean running = true;", "running = false;"),
+        };
+        context.members.push(format!("{declaration}\n{}", SHUTDOWN_HOOK.replace("STOP", stop)));
     }
     if fragment.needs("handle") {
         context.members.push(HANDLE.to_owned());
@@ -64,26 +84,47 @@ pub(super) fn customs(fragment: &Outline<'_>, config: &Config, takes_config: &Ce
     context
 }
 
-fn producer(fragment: &Outline<'_>, config: &Config) -> String {
+struct Client {
+    class: &'static str,
+    name: &'static str,
+    settings: Vec<(&'static str, &'static str)>,
+    first_call: Option<&'static str>,
+}
+
+fn producer(fragment: &Outline<'_>, config: &Config) -> Client {
     let (initializes, begins) = (fragment.has(&["initTransactions"]), fragment.has(&["beginTransaction"]));
-    let needs_id = (initializes || begins) && !config.contains_key("transactional.id");
-    let setting = needs_id.then_some(r#""transactional.id", "my-transactional-id""#);
-    client("KafkaProducer", "producer", setting, (begins && !initializes).then_some("initTransactions()"))
+    let id = (initializes || begins).then_some(("transactional.id", "my-transactional-id"));
+    let first_call = (begins && !initializes).then_some("initTransactions()");
+    Client { class: "KafkaProducer", name: "producer", settings: not_in(config, &[id]), first_call }
 }
 
-fn consumer(fragment: &Outline<'_>, config: &Config) -> String {
+fn consumer(fragment: &Outline<'_>, config: &Config) -> Client {
     let uses_any = |methods: &[&str]| methods.iter().any(|method| fragment.has(&[".", method]));
-    let commits = uses_any(&["commitSync", "commitAsync", "sendOffsetsToTransaction"])
-        && !config.contains_key("enable.auto.commit");
-    let subscription = (!uses_any(&["subscribe", "assign"])).then_some(r#"subscribe(Pattern.compile(".*"))"#);
-    client("KafkaConsumer", "consumer", commits.then_some(r#""enable.auto.commit", "false""#), subscription)
+    let commits = uses_any(&["commitSync", "commitAsync", "sendOffsetsToTransaction"]);
+    let first_call = (!uses_any(&["subscribe", "assign"])).then_some(r#"subscribe(Pattern.compile(".*"))"#);
+    // By default, a pattern finds a new topic only after five minutes.
+    let settings =
+        [commits.then_some(("enable.auto.commit", "false")), first_call.map(|_| ("metadata.max.age.ms", "1000"))];
+    Client { class: "KafkaConsumer", name: "consumer", settings: not_in(config, &settings), first_call }
 }
 
-fn client(class: &str, name: &str, setting: Option<&str>, first_call: Option<&str>) -> String {
-    let setting = setting.map(|pair| format!("    config.put({pair});\n")).unwrap_or_default();
-    let first_call = first_call.map(|call| format!("    {name}.{call};\n")).unwrap_or_default();
-    format!(
-        "static final {class}<String, String> {name};\nstatic {{\n    Properties config = customaryProperties();\n\
-         {setting}    {name} = new {class}<>(config);\n{first_call}}}"
-    )
+fn not_in<'a>(config: &Config, settings: &[Option<(&'a str, &'a str)>]) -> Vec<(&'a str, &'a str)> {
+    settings.iter().flatten().copied().filter(|(key, _)| !config.contains_key(*key)).collect()
+}
+
+impl Client {
+    fn factory(&self) -> String {
+        let Client { class, name, settings, first_call } = self;
+        let settings: String = settings.iter().map(|(key, value)| put("config", key, value)).collect();
+        let first_call = first_call.map(|call| format!("    {name}.{call};\n")).unwrap_or_default();
+        format!(
+            "static {class}<String, String> customary{class}(Map<?, ?> changes) {{\n    \
+             Properties config = customaryProperties();\n{settings}    config.putAll(changes);\n    \
+             {class}<String, String> {name} = new {class}<>(config);\n{first_call}    return {name};\n}}"
+        )
+    }
+}
+
+fn put(properties: &str, key: &str, value: &str) -> String {
+    format!("    {properties}.put({}, {});\n", string_literal(key), string_literal(value))
 }

@@ -1,5 +1,7 @@
 //! Splits a listing, which need not be a whole file, into its top-level parts.
 
+use std::ops::Range;
+
 use super::lexer::TokenKind;
 use super::tree::{Access, ClassDeclaration, Import, Member, Position, StatementKind};
 use super::{Parsed, Parser, SyntaxError};
@@ -26,6 +28,8 @@ pub(in crate::java) struct Part<'a> {
     pub text: &'a str,
     pub at: Position,
     pub is_setup: bool,
+    /// Into [`Outline::tokens`].
+    tokens: Range<usize>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -89,6 +93,18 @@ impl<'a> Outline<'a> {
         self.mentioned.contains(&name) && !self.declares(name)
     }
 
+    pub(in crate::java) fn uses(&self, part: &Part<'_>, name: &str) -> bool {
+        self.tokens.get(part.tokens.clone()).is_some_and(|tokens| tokens.contains(&name))
+    }
+
+    /// Whether only statements use `name`, and `variable` is in scope and has been used before the first of them.
+    pub fn prepares(&self, variable: &str, name: &str) -> bool {
+        let mut before = self.parts.iter().take_while(|part| !self.uses(part, name));
+        let is_in_scope = |part: &Part<'_>| self.needs(variable) || part.kind == PartKind::Variables;
+        self.parts.iter().all(|part| part.is_statement() || !self.uses(part, name))
+            && before.any(|part| self.uses(part, variable) && is_in_scope(part))
+    }
+
     /// Its top-level classes.
     pub(in crate::java) fn classes(&self) -> impl Iterator<Item = &'a str> {
         self.parts.iter().filter_map(Part::class)
@@ -116,6 +132,7 @@ impl<'a> Parser<'a> {
     fn outline(&mut self, text: &'a str, mut at: Position, outline: &mut Outline<'a>) -> Parsed<()> {
         let (mut start, is_setup) = (0, at.line > 1);
         while !self.peek(0).is_empty() {
+            let first = self.next;
             let kind = match self.peek(0) {
                 "package" => {
                     outline.package = Some(self.package()?);
@@ -132,7 +149,8 @@ impl<'a> Parser<'a> {
             let between = &text[self.end()..self.token(self.next).start];
             let line = between.split('\n').next().filter(|line| !line.contains("/*")).unwrap_or_default();
             let end = if self.peek(0).is_empty() { text.trim_ascii_end().len() } else { self.end() + line.len() };
-            outline.parts.push(Part { kind, text: &text[start..end], at, is_setup });
+            let tokens = outline.tokens.len() + first..outline.tokens.len() + self.next;
+            outline.parts.push(Part { kind, text: &text[start..end], at, is_setup, tokens });
             (at, start) = (at.after(&text[start..end]), end);
         }
         for (index, token) in self.tokens.iter().enumerate() {

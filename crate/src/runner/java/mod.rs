@@ -175,8 +175,10 @@ impl Java {
             }
             Ending::Exited { code: Some(code), is_timed: false } if *code != 0 && !self.setup.is_command => {
                 let errors = self.output.lines().rev().take_while(|(stream, _)| *stream == Stream::Error);
-                let mut lines: Vec<_> =
-                    errors.take(QUOTED_LINES_MAX).map(|(_, line)| Message::verbatim(line)).collect();
+                let mut lines: Vec<_> = errors
+                    .take(QUOTED_LINES_MAX)
+                    .map(|(_, line)| Message::verbatim(line.replace('\t', "  ")))
+                    .collect();
                 lines.push(message!("runner-java-exit", code));
                 lines.reverse();
                 Some(Message::joined(lines, "\n"))

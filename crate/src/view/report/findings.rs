@@ -49,6 +49,9 @@ impl<'a> Run<'a> {
         });
         let (mut errors, mut warnings): (Vec<Message>, Vec<Message>) = (failures.collect(), Vec::new());
         let late_starts = unfinished.iter().filter_map(|unfinished| starts_at_latest(experiment, &unfinished.client));
+        let endless = unfinished.iter().map(|unfinished| &unfinished.client);
+        let endless =
+            endless.filter(|client| experiment.java_program(client).is_some_and(|java| java.stop_at.is_none()));
         let unfinished = unfinished.iter().map(|Unfinished { client, line }| {
             message!("report-client-unfinished", client, place = at_line(experiment, client, Some(*line)))
         });
@@ -60,6 +63,7 @@ impl<'a> Run<'a> {
                 errors.push(message!("report-time-limit", limit = seconds(limit), longer));
                 errors.extend(unfinished);
                 warnings.extend(late_starts);
+                warnings.extend(endless.map(|client| message!("report-java-endless", client)));
             }
         }
         if ending != Ending::Stopped {
