@@ -94,7 +94,7 @@ test("a block with a mistake says what to write instead", async ({ host, page })
 test("one attribute gives Run to every Kafka shell block, and to no other", async ({ host, page }) => {
   const others = [
     pre("npm install kafka-node --save"),
-    pre(`// ${CREATE}`, "java"),
+    pre(`# ${CREATE}`, "python"),
     `<div data-step-commands="off">${pre(CREATE)}</div>`,
   ];
   host.files.set(

@@ -78,6 +78,38 @@ test("a listing steps forwards and backwards, in time with the picture", async (
   await expect(page.locator("main > pre")).toBeVisible();
 });
 
+test("stepping keeps its buttons in view and in focus, and its line while another block starts", async ({
+  host,
+  page,
+}) => {
+  await page.setViewportSize({ width: 1366, height: 400 });
+  await host.open(
+    chapter(pre(PRODUCER + "\n// more".repeat(15)), pre('producer.send(new ProducerRecord<>("t", "v"));')),
+  );
+  const [stepped, other] = [nth(page, 0), nth(page, 1)];
+  await button(stepped, "Step through").click();
+  await expect(button(stepped, "Step")).toBeFocused();
+  await expect(button(stepped, "Step")).toBeInViewport();
+  await page.keyboard.press("Enter");
+  await expect(currentLine(stepped)).toContainText("producer.send");
+  await button(other, "Run").click();
+  await expect(other.getByRole("status")).toHaveText("Paused.");
+  await expect(currentLine(stepped)).toContainText("producer.send");
+  await button(other, "Continue").click();
+  await expect(other).toContainText("It printed nothing, and sent 1 record.");
+});
+
+test("a set-up that is only a class gets imports and a file of its own", async ({ host, page }) => {
+  const setup = 'public class Topics { static List<String> all = List.of("news"); }';
+  const listing = `import org.apache.kafka.clients.producer.KafkaProducer;
+public class App { public static void main(String[] args) { System.out.println(Topics.all); } }`;
+  await host.open(chapter(`<div data-step-setup hidden>${pre(setup)}</div>`, pre(listing)));
+  await button(page, "Run").click();
+  await expect(page.locator(".stdout")).toHaveText(["[news]"]);
+  await button(page, "Complete file").click();
+  await expect(page.getByRole("group", { name: "Topics.java" })).toContainText("import java.util.List;");
+});
+
 test("a paused program says what its call waits for", async ({ host, page }) => {
   await host.open(chapter(pre(CONSUMER.replace("100", "60_000"))));
   await button(page, "Run").click();
@@ -103,7 +135,7 @@ try (var own = new KafkaProducer<String, String>(props)) { own.send(new Producer
   await button(nth(page, 0), "Run").click();
   await expect(nth(page, 0).getByRole("status")).toContainText("no statements to run");
   await button(nth(page, 1), "Run").click();
-  await expect(nth(page, 1).getByRole("alert")).toContainText(/Line 1: .*Spring.*live view/);
+  await expect(nth(page, 1).getByRole("alert")).toContainText(/Line 1: .*Spring.*steplog lab --listen/);
   await button(nth(page, 2), "Run").click();
   await expect(nth(page, 2).locator(".stdout").first()).toHaveText("choosing for tea");
   await button(nth(page, 2), "Complete file").click();
@@ -120,6 +152,10 @@ test("a removed API is corrected with one click, and an edit runs", async ({ hos
   await page.getByRole("textbox").fill("f(); void f() { f(); }");
   await page.getByRole("textbox").press("Control+Enter");
   await expect(page.locator(".stderr").first()).toContainText("java.lang.StackOverflowError");
+  await page.getByRole("textbox").fill("int a = 1;\nint b = c;");
+  await button(page, "Run").click();
+  await expect(page.getByRole("alert").locator("pre")).toHaveText("int b = c;");
+  await expect(page.getByRole("log")).toHaveCount(0);
 });
 
 test("a busy loop can be stopped, because the page stays responsive", async ({ host, page }) => {
@@ -151,6 +187,8 @@ test("the playground edits a program, keeps it, and leads from a record to its l
   await button(page, "App1, line 2").click();
   await expect(currentLine(panel)).toContainText("producer.send");
   await expect(variable(panel, "i")).toHaveText("1");
+  await button(page, "Undo").click();
+  await expect(button(panel, "Run")).toBeVisible();
 });
 
 test("a lesson's Java client follows its knob, and the Code tab has its line and variables", async ({ host, page }) => {

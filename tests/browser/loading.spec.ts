@@ -29,7 +29,7 @@ const FILES: { file: RegExp; body: string; suffix?: string; click?: string }[] =
   { file: /sequence-view-[\w-]+\.js/, body: '<step-lab experiment="hello" view="sequence"></step-lab>' },
   { file: /details-[\w-]+\.js/, body: LESSON, click: "Share" },
   { file: /playground-[\w-]+\.js/, body: PLAYGROUND },
-  { file: /editor-[\w-]+\.js/, body: PLAYGROUND, click: "Edit as file" },
+  { file: /\/editor-[\w-]+\.js/, body: PLAYGROUND, click: "Edit as file" },
 ];
 
 for (const { file, body, suffix = "", click } of FILES)

@@ -293,7 +293,7 @@ fn the_supplied_producer_has_the_props_that_precede_its_first_use() {
         (format!("{acks} new KafkaProducer<>(props).close();"), "0\n"),
     ] {
         let files = Files::new();
-        let fragment = files.write("A.java", &format!("{before}\nSystem.out.println({send}.offset());"));
+        let fragment = files.write("A.java", format!("{before}\nSystem.out.println({send}.offset());"));
         assert_eq!(run(&[&fragment]), ended(0, offset, ""), "{before}");
     }
 }

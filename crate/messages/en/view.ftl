@@ -85,7 +85,7 @@ report-did-not-happen = it uses something that did not happen, such as the first
 replay-diverged = the replay of branch { $branch } differs from its first run before event { $event }
 idle-no-topic = No topic matches its subscription yet. Run a producer.
 idle-no-records = There are no records in { $topics } yet. Run a producer, or check the topic's name.
-idle-joining = It is waiting for the group `{ $group }` to assign partitions. After a member has crashed, that takes until its session times out.
+idle-joining = It is waiting for the group `{ $group }` to assign partitions. If a member has ended without `close()`, that takes until its session times out.
 idle-no-partition = The group `{ $group }` has given it no partition. Each partition has one reader in a group, so add partitions or use another `group.id`.
 idle-paused = All its partitions are paused. Call `resume`.
 idle-open-transaction = A transaction is still open, and with `isolation.level=read_committed` it reads no further until that ends.

@@ -82,7 +82,7 @@ report-did-not-happen = 它用到了不存在的结果，例如空列表的第�
 replay-diverged = 分支 { $branch } 的重放在事件 { $event } 之前与首次运行不一致
 idle-no-topic = 还没有 topic 与它的订阅匹配。请先运行生产者。
 idle-no-records = { $topics } 中还没有消息。请先运行生产者，或检查 topic 名称。
-idle-joining = 正在等待消费组 `{ $group }` 分配分区。如果有成员宕机，要等到它的会话超时。
+idle-joining = 正在等待消费组 `{ $group }` 分配分区。如果有成员没有调用 `close()` 就结束了，要等到它的会话超时。
 idle-no-partition = 消费组 `{ $group }` 没有给它分配分区。组内每个分区只有一个消费者，请增加分区，或换一个 `group.id`。
 idle-paused = 它的分区都已暂停。请调用 `resume`。
 idle-open-transaction = 有事务尚未结束。`isolation.level=read_committed` 时，要等事务结束才能继续读取。

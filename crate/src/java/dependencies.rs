@@ -30,6 +30,12 @@ pub(crate) fn needed_sources(first: &Source, others: &[Source]) -> Vec<usize> {
     needed
 }
 
+/// Such a set-up is a file of its own, with its own imports.
+pub(crate) fn is_only_classes(setup: &str) -> bool {
+    let source = Source::new(String::new(), setup, "");
+    Outline::of(&source).is_ok_and(|outline| !outline.is_fragment() && outline.classes().next().is_some())
+}
+
 /// Leaves the listings after the first with only their classes, and without those that would hide another.
 pub(super) fn keep_classes(outlines: &mut [Outline<'_>], library: &Library) {
     for index in 1..outlines.len() {

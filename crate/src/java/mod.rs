@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use self::bytecode::Bytecode;
 pub(crate) use self::completion::Completion;
-pub(crate) use self::dependencies::needed_sources;
+pub(crate) use self::dependencies::{is_only_classes, needed_sources};
 pub(crate) use self::driver::{CompileError, Library};
 pub(crate) use self::fragment::Context;
 pub use self::machine::Location;

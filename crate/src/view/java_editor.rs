@@ -5,7 +5,7 @@
 use serde::Serialize;
 
 use crate::experiment::java::{compile, completions};
-use crate::java::{CompileError, Completion, Source, needed_sources};
+use crate::java::{CompileError, Completion, Source, is_only_classes, needed_sources};
 use crate::ordered::BTreeMap;
 
 #[derive(Debug, Serialize)]
@@ -48,7 +48,10 @@ impl JavaCompletions {
     }
 }
 
+/// A page's set-up blocks are among the sources too, so their classes can be found there.
 fn needed(sources: &[Source]) -> Vec<Source> {
+    let mut sources = sources.to_vec();
+    sources.iter_mut().filter(|source| is_only_classes(&source.setup)).for_each(|source| source.setup.clear());
     let Some((first, others)) = sources.split_first() else { return vec![Source::default()] };
     let others = needed_sources(first, others).into_iter().map(|index| &others[index]);
     std::iter::once(first).chain(others).cloned().collect()

@@ -36,6 +36,8 @@ const en = {
   exited: (code: number): string =>
     ({ 0: "Finished.", 130: "Stopped with Ctrl-C." })[code] ?? `Exited with status ${code}.`,
   killed: "Killed.",
+  sent: (count: number): string => `It printed nothing, and sent ${count === 1 ? "1 record" : `${count} records`}.`,
+  draft: "Links and exports have this text once it has run.",
   threads: "Threads",
   variables: (thread: string): string => `Variables of ${thread}`,
   skipsLines: "runs without stopping until it next waits, after 1,000 lines",
@@ -90,6 +92,8 @@ const zh: JavaMessages = {
   stopping: "正在执行 shutdown hook…",
   exited: (code) => ({ 0: "运行结束。", 130: "已用 Ctrl-C 停止。" })[code] ?? `已退出，状态码 ${code}。`,
   killed: "已被强制结束。",
+  sent: (count) => `没有输出，发送了 ${count} 条消息。`,
+  draft: "运行之后，分享链接和导出的文件才会包含这段代码。",
   threads: "线程",
   variables: (thread) => `${thread} 的变量`,
   skipsLines: "已连续执行 1,000 行，下次等待之前不再逐行停下",

@@ -16,6 +16,7 @@ import type { Language } from "../messages/language.js";
 import { shared } from "../theme.js";
 import "../views/java/process-view.js";
 import { completeFiles, javaOutput, positionText, resultStyles } from "../views/java/results.js";
+import { ChangingButtons } from "./changing-buttons.js";
 import { CodeEditor, editorStyles, errorList, type ListedError } from "./code-editor.js";
 import { request } from "./commands.js";
 import { withInlineCode } from "./inline-code.js";
@@ -44,6 +45,7 @@ export class StepJavaPanel extends LitElement {
   @property() language: Language = "en";
   @state() private errors: ListedError[] = [];
   @state() private files: Source[] | undefined;
+  readonly #buttons = new ChangingButtons(this, ".actions button");
   #editor: CodeEditor | undefined;
   /** Whose text the editor has. */
   #edited: { programs: JavaPrograms; name: string } | undefined;
@@ -136,6 +138,7 @@ export class StepJavaPanel extends LitElement {
     const isRun = text === this.programs.process(this.name)?.files[0]?.text;
     this.saved.javaDrafts = { ...this.saved.javaDrafts, [this.name]: isRun ? undefined : text };
     this.files = undefined;
+    this.requestUpdate();
   }
 
   #diagnostics({ errors, sources }: JavaCheck): Diagnostic[] {
@@ -196,7 +199,7 @@ export class StepJavaPanel extends LitElement {
     const [text, process] = [javaMessages[language], programs.process(name)];
     const isStepped = process !== undefined && programs.isStepped(name);
     const button: Button = (label, act, style = "") =>
-      html`<button class=${style} @click=${() => this.#attempt(act)}>${label}</button>`;
+      html`<button class=${style} @click=${this.#buttons.onClick(() => this.#attempt(act))}>${label}</button>`;
     const choose = ({ currentTarget: select }: Event): void => {
       if (select instanceof HTMLSelectElement) request(select, { do: "show-java", name: select.value });
     };
@@ -220,6 +223,7 @@ export class StepJavaPanel extends LitElement {
           : nothing
       }
       ${errorList(this.errors, this.#editor, language)}
+      ${!process || name in this.saved.javaDrafts ? html`<p class="interpreter">${text.draft}</p>` : nothing}
       ${process ? javaOutput(process, programs.isPlaying, language) : html`<p class="interpreter">${text.interpreter}</p>`}`;
   }
 }

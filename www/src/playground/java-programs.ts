@@ -53,19 +53,29 @@ export class JavaPrograms {
     const run = this.#run;
     const isSame = JSON.stringify(this.process(name)?.files) === JSON.stringify(files);
     if (!isSame || !steps) run.breakpoints.delete(name);
+    const plays = !steps && !this.#isHeld;
     if (steps) this.showSteps(name);
     run.pause();
     // A restart keeps a second copy of the source out of the link.
-    await run.apply(isSame ? { kind: "client", name, command: "restart" } : { kind: "run-java", name, files }, !steps);
+    await run.apply(isSame ? { kind: "client", name, command: "restart" } : { kind: "run-java", name, files }, plays);
     if (steps) await run.stepProgram(name, "first");
-    else this.resume();
+    else if (plays) this.resume();
   }
 
   /** Ctrl-C, or after that a kill. */
   async stop(name: string): Promise<void> {
-    const command = this.process(name)?.state.kind === "stopping" ? "crash" : "close";
-    await this.#run.apply({ kind: "client", name, command });
-    this.resume();
+    const plays = !this.#isHeld;
+    // It may have ended since it was drawn.
+    this.#run.pause();
+    const process = this.process(name);
+    const command = process?.state.kind === "stopping" ? "crash" : "close";
+    if (isAlive(process)) await this.#run.apply({ kind: "client", name, command }, plays);
+    if (plays) this.resume();
+  }
+
+  /** Whether a program is paused at a line. Starting or stopping another leaves it there. */
+  get #isHeld(): boolean {
+    return !this.isPlaying && [...this.#run.breakpoints.keys()].some((name) => isAlive(this.process(name)));
   }
 
   resume(): void {
@@ -101,7 +111,7 @@ export class JavaPrograms {
   buttons(name: string, start: (steps: boolean) => unknown, button: Button, language: Language): TemplateResult {
     const [text, run, process] = [javaMessages[language], this.#run, this.process(name)];
     const stopLabel = process?.state.kind === "stopping" ? text.kill : text.stop;
-    if (!this.isStepped(name))
+    if (!process || !this.isStepped(name))
       return isAlive(process)
         ? html`${button(stopLabel, () => this.stop(name), "primary")}
           ${button(text.stepThrough, () => this.showSteps(name))}

@@ -8,6 +8,7 @@ import { messageOf } from "../error-message.js";
 import { EngineStatus } from "../lab/engine-status.js";
 import { languageOf } from "../messages/language.js";
 import { proseMessages, type ProseMessages } from "../messages/prose.js";
+import { ChangingButtons } from "../playground/changing-buttons.js";
 import type { StepPlayground } from "../playground/playground.js";
 import { outputBoxStyles, terminalStyles } from "../playground/terminal-lines.js";
 import { shared } from "../theme.js";
@@ -23,9 +24,10 @@ export abstract class BlockControls extends LitElement {
   @state() protected copy: StepPlayground | undefined;
   /** While it waits for the engine or the cluster. */
   @state() private starting = false;
-  /** Once the reader edits the block. `original` is the content that its author wrote. */
-  @state() private edited: { block: CodeBlock; original: Node[] } | undefined;
+  /** Once the reader edits the block. `original` and `style` are what its author wrote. */
+  @state() private edited: { block: CodeBlock; original: Node[]; style: string } | undefined;
   readonly #engine = new EngineStatus(this);
+  readonly #buttons = new ChangingButtons(this, ".buttons button");
   #playground: StepPlayground | undefined;
 
   static override styles: CSSResultGroup = [
@@ -124,7 +126,9 @@ export abstract class BlockControls extends LitElement {
   }
 
   protected readonly button = (label: unknown, act: () => unknown, style = ""): TemplateResult =>
-    html`<button class=${style} aria-disabled=${this.starting} @click=${() => this.attempt(act)}>${label}</button>`;
+    html`<button class=${style} aria-disabled=${this.starting} @click=${this.#buttons.onClick(() => this.attempt(act))}>
+      ${label}
+    </button>`;
 
   protected async attempt(act: () => unknown): Promise<void> {
     if (this.starting) return;
@@ -173,11 +177,14 @@ export abstract class BlockControls extends LitElement {
     if (this.edited) return;
     const { block } = this;
     const { code, text } = block;
-    this.edited = { block, original: [...code.cloneNode(true).childNodes] };
+    this.edited = { block, original: [...code.cloneNode(true).childNodes], style: code.style.cssText };
     // Line numbers and rows cannot be edited as text.
     if (code.textContent.trim() !== text.trim()) code.textContent = text;
     Object.assign(code, { contentEditable: "plaintext-only", spellcheck: false, autocapitalize: "off" });
     Object.assign(code, { role: "textbox", ariaLabel: this.text.edit, ariaMultiLine: "true" });
+    // The focus ring of an inline element would follow each line.
+    if (getComputedStyle(code).display === "inline")
+      Object.assign(code.style, { display: "block", minWidth: "max-content", outlineOffset: "4px" });
     code.addEventListener("keydown", this.#editorKeydown);
     code.focus();
   }
@@ -194,8 +201,6 @@ export abstract class BlockControls extends LitElement {
     const playgrounds = new Set([...connected].flatMap((controls) => controls.#playground ?? []));
     for (const playground of playgrounds) await playground.startOver();
     for (const controls of connected) controls.#reset();
-    await this.updateComplete;
-    this.renderRoot.querySelector("button")?.focus({ preventScroll: true });
   };
 
   #reset(): void {
@@ -203,6 +208,7 @@ export abstract class BlockControls extends LitElement {
       const { code } = this.edited.block;
       code.replaceChildren(...this.edited.original);
       for (const name of ["contenteditable", "role", "aria-label", "aria-multiline"]) code.removeAttribute(name);
+      code.style.cssText = this.edited.style;
       code.removeEventListener("keydown", this.#editorKeydown);
     }
     this.edited = this.copy = this.#playground = undefined;

@@ -12,6 +12,7 @@ import { withInlineCode } from "../playground/inline-code.js";
 import { isAlive, startButtons, type JavaPrograms } from "../playground/java-programs.js";
 import type { JavaWatcher, StepPlayground } from "../playground/playground.js";
 import "../views/java/process-view.js";
+import type { StepJava } from "../views/java/process-view.js";
 import { completeFiles, javaOutput, positionText, resultStyles } from "../views/java/results.js";
 import { BlockControls } from "./block-controls.js";
 import { programName, sourcesOf } from "./java-blocks.js";
@@ -37,6 +38,15 @@ export class JavaControls extends BlockControls implements JavaWatcher {
         margin: 6px 0 0;
         padding: 0;
         list-style: none;
+      }
+      .buttons {
+        scroll-margin-block: 120px;
+      }
+      li pre {
+        margin: 2px 0;
+        color: var(--_ink);
+        font: 12px/1.5 var(--_mono);
+        white-space: pre-wrap;
       }
       li button {
         color: var(--_ink);
@@ -97,7 +107,15 @@ export class JavaControls extends BlockControls implements JavaWatcher {
   }
 
   protected override updated(): void {
-    if (this.#watched || this.#hidden) this.#showPageListing(!this.#isStepped);
+    const wasStepped = this.#hidden !== undefined;
+    if (this.#watched || wasStepped) this.#showPageListing(!this.#isStepped);
+    if (wasStepped !== this.#isStepped && this.shadowRoot?.activeElement) void this.#showButtons();
+  }
+
+  /** The two listings differ in height. */
+  async #showButtons(): Promise<void> {
+    await this.renderRoot.querySelector<StepJava>("step-java")?.updateComplete;
+    this.renderRoot.querySelector(".buttons")?.scrollIntoView({ block: "nearest" });
   }
 
   #hidden: HTMLElement | undefined;
@@ -143,7 +161,7 @@ export class JavaControls extends BlockControls implements JavaWatcher {
     ${check && !check.canRun && errors.length === 0 ? html`<p class="interpreter" role="status">${text.classesOnly}</p>` : nothing}
     ${files ? completeFiles(files, language) : nothing}
     ${
-      programs && process
+      programs && process && (errors.length === 0 || isAlive(process))
         ? html`${javaOutput(process, programs.isPlaying, language)}
             <p class="interpreter">${text.interpreter} ${this.copy ? this.text.onCopy : nothing}</p>`
         : nothing
@@ -158,8 +176,11 @@ export class JavaControls extends BlockControls implements JavaWatcher {
       this.block.code.textContent = corrected;
       return this.start();
     };
+    // A page's listing rarely has line numbers.
+    const line = sources[source]?.text.split("\n")[error.line - 1]?.trim();
     return html`<li>
       ${positionText(error, sources, text)}: ${withInlineCode(message[language])}
+      ${line ? html`<pre>${line}</pre>` : nothing}
       ${correction && source === 0 ? this.button(withInlineCode(text.correct(correction.code)), correct(correction.text)) : nothing}
     </li>`;
   }

@@ -7,6 +7,7 @@ use super::{Checked, Error};
 use crate::java::INTERNAL_PACKAGE;
 use crate::java::syntax::tree::*;
 use crate::message::{Message, message};
+use crate::spelling::nearest_within;
 
 impl Symbols<'_> {
     pub fn declared_type(&self, variable: &Variable, place: &Place) -> Checked<Type> {
@@ -188,8 +189,9 @@ impl Symbols<'_> {
             _ if path.len() > 1 => message!("java-unsupported-class", name),
             _ => {
                 let visible = self.classes.iter().enumerate().filter(|(class, _)| self.is_visible(*class, place));
-                message!("java-unknown-class", name)
-                    .suggesting(&name, visible.map(|(_, class)| &*class.declaration.name))
+                // Class names share long words, such as `Partitioner`.
+                let near = nearest_within(&name, visible.map(|(_, class)| &*class.declaration.name), 2);
+                message!("java-unknown-class", name).suggesting(&name, near)
             }
         };
         place.error(at, message)

@@ -65,6 +65,8 @@ pub(crate) struct Java {
     state: State,
     /// Of its last start.
     output: Output,
+    /// How many sends have succeeded since its last start.
+    pub sent: u64,
 }
 
 #[derive(Debug, Clone)]
@@ -96,6 +98,7 @@ impl Java {
             is_added,
             state: State::New,
             output: Output::default(),
+            sent: 0,
         }
     }
 
@@ -136,7 +139,7 @@ impl Java {
     /// Each start has its own random numbers.
     fn start(&mut self, cx: &mut Context<'_>) {
         let begun = cx.recorder.begun().unwrap_or(cx.now);
-        self.output = Output::default();
+        (self.output, self.sent) = (Output::default(), 0);
         match &self.code {
             _ if cx.now < begun + self.source.start_at => self.state = State::StartsAt(begun + self.source.start_at),
             Err(why) => self.end(Ending::Stopped { why: why.clone(), at: None }, cx),
@@ -218,6 +221,7 @@ impl Program for Java {
 
     fn reply(&mut self, client: usize, call: CallId, reply: &Reply, cx: &mut Context<'_>) {
         let State::Running(jvm) = &mut self.state else { return };
+        self.sent += u64::from(matches!(reply, Reply::Acked(_)));
         jvm.host.measured.iter_mut().for_each(|measured| measured.reply(call, reply, cx));
         jvm.host.kafka.reply(client, call, reply).into_iter().for_each(|thread| jvm.machine.wake(thread));
     }

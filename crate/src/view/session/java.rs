@@ -22,6 +22,8 @@ pub struct JavaProcess {
     pub line: Option<u32>,
     /// Since its last start. Older lines are dropped.
     pub output: Vec<PrintedLine>,
+    /// How many sends have succeeded since its last start.
+    pub sent: u64,
     threads: Vec<ThreadState>,
     /// The position on the clock of the threads' timeouts.
     pub clock_us: u64,
@@ -104,6 +106,7 @@ impl Session {
             },
             line: programs.line_of(index).map(|line| line + 1),
             output: java.output().lines().map(printed).collect(),
+            sent: java.sent,
             threads: if with_threads { java.threads() } else { Vec::new() },
             clock_us: programs.begun().map_or(0, |begun| begun.0).saturating_add_signed(run.at()),
             idle: own.filter_map(|client| observer.why_idle(client)).collect(),

@@ -181,11 +181,12 @@ export class StepJava extends LitElement {
     </li>`;
   }
 
+  /** The newest first, since the last ones may be out of view. */
   #variables(): unknown {
     const [text, thread] = [javaMessages[this.language], this.#thread];
     if (!thread?.variables.length) return this.breakpoints ? html`<p>${text.breakpointHint}</p>` : nothing;
     return html`<table aria-label=${text.variables(thread.name)}>
-      ${thread.variables.map(
+      ${thread.variables.toReversed().map(
         ({ name, value }) =>
           html`<tr>
             <th scope="row">${name}</th>

@@ -60,6 +60,7 @@ export function javaOutput(process: JavaProcess, isPlaying: boolean, language: L
     </div>
     ${process.idle.map((why) => html`<pre class="hint">${withInlineCode(why[language])}</pre>`)}
     ${stateLine(process, isPlaying, language)}
+    ${lines.length === 0 && process.sent > 0 ? html`<p>${javaMessages[language].sent(process.sent)}</p>` : nothing}
   </div>`;
 }
 
