@@ -157,8 +157,8 @@ async function javaRows(seconds: number): Promise<Row[]> {
     });
   const [first, next] = [toFirstOutput("p", JAVA_PRODUCER), toFirstOutput("c", JAVA_CONSUMER)];
   runFor(5 * SECOND_US);
-  const steps = (isBackward: boolean): number[] =>
-    Array.from({ length: 500 }, () =>
+  const steps = (isBackward: boolean, length: number): number[] =>
+    Array.from({ length }, () =>
       elapsedMs(() => {
         const stop = session.findStop({ program: "p", isBackward });
         if (!stop) throw new Error("the producer has too few lines");
@@ -167,15 +167,17 @@ async function javaRows(seconds: number): Promise<Row[]> {
         session.scene(SCENE);
       }),
     );
-  const [back, forward] = [steps(true), steps(false)];
-  const [hour, twoHours] = [0, 1].map(() => (runFor(seconds * SECOND_US), megabytes())) as [number, number];
+  const [back, forward] = [steps(true, 500), steps(false, 499)];
+  const afterAnHour = (): number => (runFor(seconds * SECOND_US), megabytes());
+  const [hour, twoHours, threeHours] = [afterAnHour(), afterAnHour(), afterAnHour()];
   return [
     { what: "Java: the first Run to its first output", ours: first, unit: "ms", most: 300 },
     { what: "Java: the next program's", ours: next, unit: "ms", most: 300 },
     { what: "Java: a step with its variables and scene, p95", ours: percentile(forward, 0.95), unit: "ms", most: 50 },
     { what: "Java: a step back, p95", ours: percentile(back, 0.95), unit: "ms", most: 50 },
     { what: "Java: memory after an hour of polling", ours: hour, unit: "MB", most: 300 },
-    { what: "Java: growth in a second hour", ours: twoHours - hour, unit: "MB", most: 0 },
+    { what: "Java: after two hours, when the rewind's memory is full", ours: twoHours, unit: "MB", most: 300 },
+    { what: "Java: growth in a third hour", ours: threeHours - twoHours, unit: "MB", most: 0 },
   ];
 }
 

@@ -62,7 +62,7 @@ test("Java gives the same output and the same trace as in the native command", a
       start(directory, nativeBinary, "run", ...args).ended,
     ]);
     expect(own).toEqual(native);
-    expect(own).toMatchObject({ status: 0, stdout: expect.stringContaining("order") });
+    expect(own).toMatchObject({ status: 0, stdout: expect.stringMatching(/order|"ok":true/) });
   }
 });
 

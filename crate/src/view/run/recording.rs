@@ -2,7 +2,7 @@
 //!
 //! An action discards everything after the position, so there are no branches. The oldest events can be discarded too.
 
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
 use std::collections::VecDeque;
 
 use crate::lab::{Action, Lab};
@@ -12,6 +12,12 @@ use crate::sim::{Event, Events, NoTrace, ReplayDiverged, Replayable, Trace};
 
 /// A replay compares its state hash with the first run's every so many events.
 const CHECK_EVERY: u64 = 32;
+
+/// Java is slow to replay, so its steps back use the states that were passed last, this many events apart.
+const RECENT_EVERY: u64 = 256;
+const RECENT_MAX: usize = 8;
+/// Larger programs would make those states cost more memory than a live run can spare.
+const RECENT_PROGRAM_BYTES_MAX: usize = 2 << 20;
 
 /// The records that a program processed during an event. Processing has no event of its own.
 #[derive(Debug, Clone)]
@@ -68,6 +74,8 @@ pub(in crate::view) struct Recording {
     actions: Vec<RecordedAction>,
     /// Each is the state right after an event. There is at least one.
     keyframes: VecDeque<State>,
+    /// Like keyframes, the last one that was passed first. A replay on demand adds to them.
+    recent: RefCell<VecDeque<State>>,
     /// State hashes by ordinal.
     checks: Vec<(u64, u64)>,
     frontier: Lab,
@@ -101,6 +109,7 @@ impl Recording {
             processed_counts: Vec::new(),
             actions: Vec::new(),
             keyframes: VecDeque::from([State { lab: lab.clone(), actions: 0 }]),
+            recent: RefCell::default(),
             checks: Vec::new(),
             idle_until: None,
             reached: lab.now(),
@@ -209,6 +218,7 @@ impl Recording {
             self.checks.push((computed, lab.state_hash()));
         }
         self.java_notes.extend(last_notes(lab));
+        self.keep_recent(lab, self.actions.len());
         self.processed_counts.resize(lab.clients().len(), 0);
         for (client, count) in self.processed_counts.iter_mut().enumerate() {
             let total = lab.programs().processed_count(client);
@@ -285,7 +295,13 @@ impl Recording {
         let is_nearer = |state: &State| {
             (keyframe.lab.next_ordinal()..=ordinal).contains(&state.lab.next_ordinal()) && state.actions <= actions
         };
-        let mut state = previous.filter(is_nearer).unwrap_or_else(|| keyframe.clone());
+        let recent = self.recent.borrow();
+        let nearest = recent.iter().filter(|state| is_nearer(state)).max_by_key(|state| state.lab.next_ordinal());
+        let stored = nearest.unwrap_or(keyframe);
+        let previous =
+            previous.filter(|state| is_nearer(state) && state.lab.next_ordinal() >= stored.lab.next_ordinal());
+        let mut state = previous.unwrap_or_else(|| stored.clone());
+        drop(recent);
         loop {
             let here = state.lab.next_ordinal();
             for taken in self.actions[state.actions..actions].iter().take_while(|taken| taken.ordinal == here) {
@@ -298,6 +314,17 @@ impl Recording {
             if !state.lab.step_until(Instant(u64::MAX), &mut NoTrace) || !self.passes_check(&state.lab) {
                 return (state, Err(ReplayDiverged { branch: 0, ordinal: here + 1 }));
             }
+            self.keep_recent(&state.lab, state.actions);
+        }
+    }
+
+    /// `lab` is right after an event.
+    fn keep_recent(&self, lab: &Lab, actions: usize) {
+        let is_due = lab.next_ordinal().is_multiple_of(RECENT_EVERY) && !self.java_notes.is_empty();
+        if is_due && lab.programs().clone_bytes() <= RECENT_PROGRAM_BYTES_MAX {
+            let mut recent = self.recent.borrow_mut();
+            recent.truncate(RECENT_MAX - 1);
+            recent.push_front(State { lab: lab.clone(), actions });
         }
     }
 
@@ -323,6 +350,7 @@ impl Recording {
         self.processed_counts = (0..lab.clients().len()).map(|client| lab.programs().processed_count(client)).collect();
         self.actions.truncate(actions);
         self.keyframes.retain(|keyframe| keyframe.lab.next_ordinal() <= ordinal);
+        self.recent.get_mut().retain(|state| state.lab.next_ordinal() <= ordinal);
         self.checks.retain(|(at, _)| *at <= ordinal);
         (self.frontier, self.idle_until) = (lab, None);
     }
