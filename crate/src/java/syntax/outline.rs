@@ -93,14 +93,21 @@ impl<'a> Outline<'a> {
         self.mentioned.contains(&name) && !self.declares(name)
     }
 
+    fn tokens_of(&self, part: &Part<'_>) -> &[&'a str] {
+        self.tokens.get(part.tokens.clone()).unwrap_or_default()
+    }
+
     pub(in crate::java) fn uses(&self, part: &Part<'_>, name: &str) -> bool {
-        self.tokens.get(part.tokens.clone()).is_some_and(|tokens| tokens.contains(&name))
+        self.tokens_of(part).contains(&name)
     }
 
     /// Whether only statements use `name`, and `variable` is in scope and has been used before the first of them.
     pub fn prepares(&self, variable: &str, name: &str) -> bool {
         let mut before = self.parts.iter().take_while(|part| !self.uses(part, name));
-        let is_in_scope = |part: &Part<'_>| self.needs(variable) || part.kind == PartKind::Variables;
+        let is_in_scope = |part: &Part<'_>| {
+            let mut outermost = self.tokens_of(part).iter().take_while(|token| !matches!(**token, "(" | "{" | "."));
+            self.needs(variable) || outermost.any(|token| *token == variable)
+        };
         self.parts.iter().all(|part| part.is_statement() || !self.uses(part, name))
             && before.any(|part| self.uses(part, variable) && is_in_scope(part))
     }
