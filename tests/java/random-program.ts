@@ -82,7 +82,11 @@ class Generator extends Random {
     const simple = [
       () => `show(${this.number(3)});`,
       () => `boxed(${this.number(2)});`,
-      () => `boxed(${this.condition(1)} ? ${this.number(1)} : ${this.pick(others)});`,
+      () => {
+        const [condition, number, other] = [this.condition(1), this.number(1), this.pick(others)];
+        // javac 17 compiles a numeric `switch` beside `null` to code that can throw a ClassCastException.
+        return `boxed(${condition} ? ${number} : ${other === "null" && number.startsWith("(switch") ? '"text"' : other});`;
+      },
       () =>
         `System.out.println("" + ${this.number(1)} + (${this.condition(2)}) + (${this.number(1)} + ${this.number(1)}));`,
       () => `if (${this.condition(1)}) ${this.pick(exits)};`,

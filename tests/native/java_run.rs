@@ -307,6 +307,17 @@ fn ctrl_c_ends_a_loop_on_the_supplied_running() {
     }
 }
 
+/// javac chooses the overload for `String`.
+#[test]
+fn an_overload_that_depends_on_an_outer_type_argument_is_refused() {
+    let files = Files::new();
+    let text = r#"class Box<T> { class Node { T value; } Node first = new Node(); }
+        void show(Object value) {} void show(String value) {}
+        show(new Box<String>().first.value);"#;
+    let (code, _, stderr) = run(&[&files.write("A.java", text)]);
+    assert!(code == 2 && stderr.contains("A.java:3:") && stderr.contains("cast an argument"), "{code}: {stderr}");
+}
+
 #[test]
 fn an_error_in_a_fragment_has_its_place_in_the_fragment() {
     let files = Files::new();

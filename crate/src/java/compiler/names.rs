@@ -101,7 +101,7 @@ impl Symbols<'_> {
         None
     }
 
-    fn find_simple(&self, name: &Name, place: &Place) -> Option<Type> {
+    pub fn find_simple(&self, name: &Name, place: &Place) -> Option<Type> {
         if let Some(primitive) = primitive_named(name) {
             return Some(Type::Primitive(primitive));
         }

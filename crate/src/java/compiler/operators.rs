@@ -201,10 +201,14 @@ impl<'a> Compiler<'a> {
                 .map(|value| self.symbols.boxed(&value.of))
                 .reduce(|first, second| self.symbols.common_type(&first, &second));
         };
+        // An `int` constant narrows to one other value's type, or in javac to that of several which are no constants.
+        let others: Vec<_> = values.iter().zip(&primitives).filter(|(value, _)| value.of != INT).collect();
+        let narrows =
+            others.len() == 1 || others.iter().all(|(value, of)| value.constant.is_none() && *of == others[0].1);
         let holds_all = |to: &Primitive| {
             let holds = |(value, from): (&&Typed, &Primitive)| {
                 self.symbols.is_erased_subtype(&Type::Primitive(*from), &Type::Primitive(*to))
-                    || (value.of == INT && fits(value, *to))
+                    || (narrows && value.of == INT && fits(value, *to))
             };
             values.iter().zip(&primitives).all(holds)
         };

@@ -63,8 +63,19 @@ impl<'a> Compiler<'a> {
         } else if !self.symbols.is_library(self.scope.place.unit) && declared.is_unsupported() {
             let owner = self.symbols.text(&self.symbols.erasure(of));
             return self.error(at, message!("java-unsupported-member", owner, name = method()));
+        } else if candidates.methods.len() > 1
+            && !self.symbols.is_library_class(declared.owner)
+            && arguments.iter().filter_map(Argument::known_type).any(|of| self.is_out_of_scope(of))
+        {
+            return self.error(at, message!("java-ambiguous", methods = self.method_list(&candidates.methods, of)));
         }
         Ok(selected)
+    }
+
+    /// The type of an inner class has no arguments for its outer class, so its members keep that one's variables.
+    fn is_out_of_scope(&self, of: &Type) -> bool {
+        let Type::Variable(variable) = of else { return false };
+        self.symbols.find_simple(&self.symbols.variables[*variable].name, &self.scope.place).as_ref() != Some(of)
     }
 
     fn choose(&mut self, at: Position, candidates: &Candidates, arguments: &mut [Argument<'a>]) -> Checked<Selected> {

@@ -44,6 +44,9 @@ public class Targets {
         Object object = "pattern";
         while (!(object instanceof String text)) object = "";
         print(text);
+        char letter = 'a';
+        print("" + switch (text.length()) { case 7 -> 66; case 1 -> 'c'; default -> letter; }
+            + switch (text.length()) { case 7 -> 66; case 1 -> letter; default -> letter; });
 
         fails(() -> print(numbers[0]));
         fails(() -> numbers[0] = 1);
