@@ -162,8 +162,7 @@ impl Experiment {
 
     /// The clients as their processes are before the run.
     pub(crate) fn initial_clients(&self) -> impl Iterator<Item = super::Client> {
-        let is_java = |client: &super::Client| self.java_program(&client.name).is_some();
-        self.clients.iter().map(move |client| if is_java(client) { client.placeholder() } else { client.clone() })
+        self.clients.iter().map(|client| client.before_run(self.java_program(&client.name).is_some()))
     }
 
     /// Validates the configuration of every node and client.
@@ -195,9 +194,12 @@ impl Experiment {
 }
 
 impl super::Client {
-    /// Takes the place of a Java program's client, until the program creates that with settings of its own.
-    pub(crate) fn placeholder(&self) -> super::Client {
-        super::Client { name: self.name.clone(), kind: ClientKind::Raw, config: BTreeMap::new() }
+    /// A placeholder stands for a Java program's client, until the program creates that with settings of its own.
+    pub(crate) fn before_run(&self, is_java: bool) -> super::Client {
+        match is_java {
+            true => super::Client { name: self.name.clone(), kind: ClientKind::Raw, config: BTreeMap::new() },
+            false => self.clone(),
+        }
     }
 }
 

@@ -266,7 +266,7 @@ impl<'a> Checks<'a> {
         let experiment = self.scenario.experiment();
         match experiment.java_program(name).and(experiment.client(name)) {
             Some(client) => Client::for_java(name, files, &client.config).map(drop),
-            None => self.check_new_client(&Client::for_java(name, files, &BTreeMap::new())?.placeholder()),
+            None => self.check_new_client(&Client::for_java(name, files, &BTreeMap::new())?.before_run(true)),
         }
     }
 

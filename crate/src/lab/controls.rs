@@ -153,9 +153,8 @@ impl Execution<'_> {
     // --- clients ---
 
     fn add_client(&mut self, client: Client, program: Option<Program>) -> Check {
-        let placeholder = program.as_ref().and_then(Program::java_source).map(|_| client.placeholder());
-        let initial = placeholder.as_ref().unwrap_or(&client);
-        self.scenario.cluster.add_client(self.scenario.programs.experiment(), initial, self.event)?;
+        let initial = client.before_run(program.as_ref().and_then(Program::java_source).is_some());
+        self.scenario.cluster.add_client(self.scenario.programs.experiment(), &initial, self.event)?;
         let experiment = self.scenario.programs.experiment_mut();
         experiment.clients.push(client);
         experiment.programs.extend(program);

@@ -97,7 +97,7 @@ impl Lab {
     pub(crate) fn create(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<Lab, InvalidConfig> {
         let seed = seed.unwrap_or(experiment.seed);
         let setup = JavaSetup { seed, epoch_ms: EPOCH_MS, stops_at_lines: true, is_command: false };
-        Lab::for_programs(Programs::new(experiment).with_java_setup(setup), seed)
+        Lab::for_programs(Programs::with_java_setup(experiment, setup), seed)
     }
 
     pub(crate) fn for_programs(programs: Programs, seed: u64) -> Result<Lab, InvalidConfig> {

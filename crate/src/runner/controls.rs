@@ -239,9 +239,7 @@ impl Programs {
     fn declare_topics(&mut self, command: AdminCommand) {
         match command {
             AdminCommand::CreateTopics { topics } => {
-                for NewTopic { name, partitions, replication_factor, assignment, configs } in topics {
-                    let config = configs.into_iter().collect();
-                    let topic = Topic { name, partitions, replication_factor, assignment, config };
+                for topic in topics.into_iter().map(Topic::created_as) {
                     let declared = &mut self.experiment_mut().topics;
                     match declared.iter_mut().find(|deleted| deleted.name == topic.name) {
                         Some(deleted) => *deleted = topic,

@@ -88,6 +88,11 @@ pub struct Programs {
 
 impl Programs {
     pub fn new(experiment: Arc<Experiment>) -> Programs {
+        let java_setup = JavaSetup { seed: experiment.seed, ..JavaSetup::default() };
+        Programs::with_java_setup(experiment, java_setup)
+    }
+
+    pub(crate) fn with_java_setup(experiment: Arc<Experiment>, java_setup: JavaSetup) -> Programs {
         let mut programs = Programs {
             experiment: Arc::clone(&experiment),
             suffix: Suffix::default(),
@@ -98,7 +103,7 @@ impl Programs {
             faults: FaultSchedule::default(),
             limits: Limits::default(),
             actions: Actions::default(),
-            java_setup: JavaSetup { seed: experiment.seed, ..JavaSetup::default() },
+            java_setup,
         };
         experiment.clients.iter().for_each(|client| programs.load(client));
         programs
@@ -121,13 +126,6 @@ impl Programs {
             self.programs[index] = Some(Box::new(Java::new(source, client, self.java_setup, is_added)));
             self.processes.reserve(index, client.kind);
         }
-    }
-
-    /// Call it before the warm-up.
-    pub(crate) fn with_java_setup(mut self, setup: JavaSetup) -> Programs {
-        self.java_setup = setup;
-        (0..self.programs.len()).for_each(|client| self.load_java(client));
-        self
     }
 
     /// Adds `suffix` to every topic, group id and transactional id on the cluster. Measures keep the plain names.

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::node::NewTopic;
 use crate::ordered::BTreeMap;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -12,6 +13,14 @@ pub struct Topic {
     /// Each partition's replicas, the preferred leader first. Empty: the cluster chooses.
     pub assignment: Vec<Vec<i32>>,
     pub config: BTreeMap<String, String>,
+}
+
+impl Topic {
+    pub(crate) fn created_as(
+        NewTopic { name, partitions, replication_factor, assignment, configs }: NewTopic,
+    ) -> Topic {
+        Topic { name, partitions, replication_factor, assignment, config: configs.into_iter().collect() }
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

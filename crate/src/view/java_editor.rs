@@ -26,7 +26,7 @@ pub struct JavaCheck {
 pub struct JavaCompletions(Vec<Completion>);
 
 impl JavaCheck {
-    pub fn of(sources: &[Source]) -> JavaCheck {
+    pub fn of(sources: Vec<Source>) -> JavaCheck {
         JavaCheck::with_config(needed(sources), &BTreeMap::new())
     }
 
@@ -43,16 +43,15 @@ impl JavaCheck {
 
 impl JavaCompletions {
     /// `offset` counts UTF-16 code units in the program's text.
-    pub fn at(sources: &[Source], offset: usize) -> JavaCompletions {
+    pub fn at(sources: Vec<Source>, offset: usize) -> JavaCompletions {
         JavaCompletions(completions(&needed(sources), offset))
     }
 }
 
 /// A page's set-up blocks are among the sources too, so their classes can be found there.
-fn needed(sources: &[Source]) -> Vec<Source> {
-    let mut sources = sources.to_vec();
+fn needed(mut sources: Vec<Source>) -> Vec<Source> {
     sources.iter_mut().filter(|source| is_only_classes(&source.setup)).for_each(|source| source.setup.clear());
     let Some((first, others)) = sources.split_first() else { return vec![Source::default()] };
-    let others = needed_sources(first, others).into_iter().map(|index| &others[index]);
-    std::iter::once(first).chain(others).cloned().collect()
+    let indexes = std::iter::once(0).chain(needed_sources(first, others).into_iter().map(|other| other + 1));
+    indexes.map(|index| std::mem::take(&mut sources[index])).collect()
 }

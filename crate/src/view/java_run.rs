@@ -6,7 +6,7 @@ use super::RunError;
 use super::output::escape_controls;
 use crate::experiment::java::{Compilation, compile, kind_of};
 use crate::experiment::reader::{
-    NODES_MAX, PARTITIONS_MAX, ReadError, check_new_topic_name, normalize, with_pasted_hint,
+    DEFAULT_SEED, NODES_MAX, PARTITIONS_MAX, ReadError, check_new_topic_name, normalize, with_pasted_hint,
 };
 use crate::experiment::{
     ADMIN, Client, ClientKind, Cluster, Experiment, Focus, Links, Opening, Role, RunMode, ServerNode, Text, Topic,
@@ -14,7 +14,7 @@ use crate::experiment::{
 use crate::java::{CompileError, Source, Stream, needed_sources};
 use crate::lab::{Lab, RUN_MAX};
 use crate::message::{Language, Message, message};
-use crate::node::{Duration, Instant};
+use crate::node::{Duration, Instant, NewTopic};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::runner::{Ending, HOOKS_MAX, JavaSetup, Programs};
 use crate::script::program::JavaProgram;
@@ -63,6 +63,11 @@ fn file_name(path: &str) -> &str {
     path.rsplit(['/', '\\']).next().unwrap_or(path)
 }
 
+/// A directory of such a name holds an experiment.
+pub(crate) fn is_java_file(path: &str, is_directory: bool) -> bool {
+    path.ends_with(".java") && !is_directory
+}
+
 /// Checks a command line that has at least one Java file. `others` are its options that only experiments have.
 pub(crate) fn check_arguments(paths: &[String], others: &[&str]) -> Result<(), Message> {
     match others.first() {
@@ -80,26 +85,12 @@ pub(crate) fn check_arguments(paths: &[String], others: &[&str]) -> Result<(), M
     Ok(())
 }
 
-/// `NAME[:PARTITIONS[:REPLICAS]]`. Without replicas, the broker's default applies.
-pub(crate) fn parse_topic(text: &str) -> Result<Topic, Message> {
-    let mut parts = text.split(':');
-    let name = parts.next().unwrap_or_default().to_owned();
-    let counts: Option<Vec<i32>> = parts.map(|count| count.parse().ok().filter(|count| *count > 0)).collect();
-    let (partitions, replication_factor) = match counts.as_deref() {
-        Some([]) => (1, -1),
-        Some([partitions]) => (*partitions, -1),
-        Some([partitions, replicas]) => (*partitions, i16::try_from(*replicas).unwrap_or(i16::MAX)),
-        _ => return Err(message!("cli-expected-topic")),
-    };
-    Ok(Topic { name, partitions, replication_factor, assignment: Vec::new(), config: BTreeMap::new() })
-}
-
 /// The options of `steplog run` that apply to Java files.
 #[derive(Debug)]
 pub(crate) struct JavaOptions {
     /// `None` for an existing cluster.
     pub brokers: Option<usize>,
-    pub topics: Vec<Topic>,
+    pub topics: Vec<NewTopic>,
     pub seed: u64,
     /// When the programs that are still running get Ctrl-C.
     pub until: Option<Duration>,
@@ -107,13 +98,25 @@ pub(crate) struct JavaOptions {
 }
 
 impl JavaOptions {
+    /// With the defaults of the simulator, where nobody can press Ctrl-C.
+    pub fn simulated(
+        brokers: usize,
+        topics: Vec<NewTopic>,
+        seed: Option<u64>,
+        until: Option<Duration>,
+        language: Language,
+    ) -> JavaOptions {
+        let (seed, until) = (seed.unwrap_or(DEFAULT_SEED), until.or(Some(RUN_MAX)));
+        JavaOptions { brokers: Some(brokers), topics, seed, until, language }
+    }
+
     fn check(&self) -> Result<(), Message> {
         let of_option = |option: &str, why: Message| Message::verbatim(option).with_detail(&why);
         if self.brokers.is_some_and(|brokers| !(1..=NODES_MAX).contains(&brokers)) {
             return Err(of_option("--brokers", message!("run-java-broker-count", max = NODES_MAX)));
         }
         let mut names = BTreeSet::new();
-        for Topic { name, replication_factor: replicas, .. } in &self.topics {
+        for NewTopic { name, replication_factor: replicas, .. } in &self.topics {
             check_new_topic_name(name, &mut names).map_err(|why| of_option("--topic", why))?;
             if self.brokers.is_some_and(|brokers| usize::try_from(*replicas).is_ok_and(|needed| needed > brokers)) {
                 return Err(of_option("--topic", message!("run-java-too-few-brokers", name, replicas)));
@@ -183,7 +186,7 @@ impl JavaRun {
             focus: Focus::default(),
             opening: Opening { at: Duration::ZERO, question: no_text(), asks: Vec::new() },
             cluster: options.cluster(),
-            topics: options.topics.clone(),
+            topics: options.topics.iter().cloned().map(Topic::created_as).collect(),
             links: Links { delay, jitter, bytes_per_second },
             clients,
             programs,
@@ -198,7 +201,7 @@ impl JavaRun {
     /// The programs before their start. `epoch_ms` is the wall clock at [`Instant::ZERO`].
     pub fn load(&self, epoch_ms: i64) -> Programs {
         let setup = JavaSetup { seed: self.options.seed, epoch_ms, stops_at_lines: false, is_command: true };
-        Programs::new(Arc::clone(&self.experiment)).with_java_setup(setup)
+        Programs::with_java_setup(Arc::clone(&self.experiment), setup)
     }
 
     pub fn simulate(&self, print: Print<'_>) -> Result<Conclusion, RunError> {

@@ -28,6 +28,7 @@ mod step_frame;
 mod story;
 mod storyboard;
 pub(crate) mod table;
+pub(crate) mod topic_option;
 mod unplayable;
 mod why;
 

@@ -6,18 +6,18 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use super::{Knobs, Result, to_js};
-use crate::experiment::reader::{Catalog, DEFAULT_SEED, ReadError};
+use crate::experiment::reader::{Catalog, ReadError};
 use crate::experiment::{Lesson, Variant};
 use crate::java::Stream;
-use crate::lab::RUN_MAX;
 use crate::message::{Argument, Language, Message};
 use crate::node::Duration;
 use crate::view::explanation::explain;
-use crate::view::java_run::{Conclusion, JavaOptions, JavaRun, check_arguments, compile_files, parse_topic};
+use crate::view::java_run::{Conclusion, JavaOptions, JavaRun, check_arguments, compile_files, is_java_file};
 use crate::view::listing::{Listing, default_entry, is_path};
 use crate::view::new_lesson::NewLesson;
 use crate::view::output::{ExitStatus, Output};
 use crate::view::report::{self, RunOptions};
+use crate::view::topic_option::parse_topic;
 
 /// What the native command prints, and its exit code. Each text is empty, or ends with a line break.
 #[derive(Serialize, Tsify)]
@@ -63,20 +63,20 @@ pub struct JavaCommand {
 }
 
 impl JavaCommand {
-    fn prepare(&self, seed: u64, language: Language) -> std::result::Result<JavaRun, Message> {
+    fn prepare(&self, seed: Option<u64>, language: Language) -> std::result::Result<JavaRun, Message> {
         let invalid = |text: &String, why| Message::verbatim(format!("--topic {text}")).with_detail(&why);
         let topics = self.topics.iter().map(|text| parse_topic(text).map_err(|why| invalid(text, why)));
-        let until = Some(self.until_us.map_or(RUN_MAX, |us| Duration::from_us(us as u64)));
-        let options = JavaOptions {
-            brokers: Some(self.brokers),
-            topics: topics.collect::<std::result::Result<_, _>>()?,
-            seed,
-            until,
-            language,
-        };
+        let topics = topics.collect::<std::result::Result<_, _>>()?;
+        let until = self.until_us.map(|us| Duration::from_us(us as u64));
+        let options = JavaOptions::simulated(self.brokers, topics, seed, until, language);
         let joined = |errors: Vec<ReadError>| Message::joined(errors.iter().map(Argument::to_message).collect(), "\n");
         JavaRun::new(compile_files(&self.files).map_err(joined)?, options)
     }
+}
+
+#[wasm_bindgen(js_name = isJavaFile)]
+pub fn is_java_argument(path: &str, is_directory: bool) -> bool {
+    is_java_file(path, is_directory)
 }
 
 /// Throws if the arguments do not fit Java files. `others` are the options that only experiments have.
@@ -96,7 +96,7 @@ pub fn run_java_command(
     let language = language(lang);
     let mut print =
         |stream, text: &str| _ = print.call2(&JsValue::NULL, &text.into(), &(stream == Stream::Error).into());
-    match command.to_rust()?.prepare(seed.unwrap_or(DEFAULT_SEED), language).map(|run| run.simulate(&mut print)) {
+    match command.to_rust()?.prepare(seed, language).map(|run| run.simulate(&mut print)) {
         Err(why) => output_to_js(Output::error(ExitStatus::Invalid, &why.text(language))),
         Ok(Err(why)) => output_to_js(Output::error(ExitStatus::Failed, &why.to_message().text(language))),
         Ok(Ok(Conclusion { stderr, status })) => {

@@ -16,13 +16,13 @@ pub struct JavaSources(Vec<Source>);
 
 #[wasm_bindgen(js_name = checkJava)]
 pub fn check_java(sources: Ts<JavaSources>) -> Result<Ts<JavaCheck>> {
-    to_js(JavaCheck::of(&sources.to_rust()?.0))
+    to_js(JavaCheck::of(sources.to_rust()?.0))
 }
 
 /// `offset` counts UTF-16 code units in the program's text.
 #[wasm_bindgen(js_name = completeJava)]
 pub fn complete_java(sources: Ts<JavaSources>, offset: usize) -> Result<Ts<JavaCompletions>> {
-    to_js(JavaCompletions::at(&sources.to_rust()?.0, offset))
+    to_js(JavaCompletions::at(sources.to_rust()?.0, offset))
 }
 
 /// Whether the class library must be loaded before this lesson is run.

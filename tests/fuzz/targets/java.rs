@@ -18,7 +18,7 @@ fn run(input: &[u8]) {
     let first = json!({ "name": "Fuzz.java", "text": listing, "setup": setup });
     let others = parts.map(|text| json!({ "name": "Other.java", "text": text }));
     let sources: Vec<_> = serde_json::from_value([first].into_iter().chain(others).collect()).unwrap();
-    let check = serde_json::to_value(JavaCheck::of(&sources)).unwrap();
+    let check = serde_json::to_value(JavaCheck::of(sources.clone())).unwrap();
     for error in check["errors"].as_array().unwrap() {
         let message = error["message"]["en"].as_str().unwrap();
         assert!(!message.starts_with("steplog's own Java library"), "{message}");
@@ -26,7 +26,7 @@ fn run(input: &[u8]) {
     if !is_sampled(input) {
         return;
     }
-    JavaCompletions::at(&sources, listing.len() * usize::from(cursor) / 255);
+    JavaCompletions::at(sources, listing.len() * usize::from(cursor) / 255);
     let (listing, setup) = (Value::from(listing), Value::from(setup));
     let file = |kind| format!("[[client]]\nname = 'Fuzz'\nkind = '{kind}'\njava = {listing}\nsetup = {setup}");
     let mut kinds = ["admin", "producer", "consumer", "share-consumer"].into_iter();

@@ -239,12 +239,12 @@ fn an_editor_gets_corrections_completions_and_only_the_blocks_that_are_needed() 
         "class Orders { static void next() {} }",
     ];
     let mut sources = blocks.map(source).to_vec();
-    let check = serde_json::to_value(JavaCheck::of(&sources)).unwrap();
+    let check = serde_json::to_value(JavaCheck::of(sources.clone())).unwrap();
     assert_eq!(check["sources"][1]["text"], blocks[2]);
     sources[0] = source(check["errors"][0]["correction"]["text"].as_str().unwrap());
     assert_eq!(sources[0].text, "Orders.next();\nconsumer.poll(Duration.ofMillis(100));");
-    assert_eq!(serde_json::to_value(JavaCheck::of(&sources)).unwrap()["canRun"], true);
+    assert_eq!(serde_json::to_value(JavaCheck::of(sources)).unwrap()["canRun"], true);
 
-    let completions = serde_json::to_value(JavaCompletions::at(&[source("producer.")], 9)).unwrap();
+    let completions = serde_json::to_value(JavaCompletions::at(vec![source("producer.")], 9)).unwrap();
     assert!(completions.as_array().unwrap().iter().any(|completion| completion["label"] == "beginTransaction"));
 }

@@ -2,7 +2,7 @@
 
 import { statSync, writeSync } from "node:fs";
 
-import { checkJavaArguments, runJavaCommand } from "../../pkg/steplog.js";
+import { checkJavaArguments, isJavaFile, runJavaCommand } from "../../pkg/steplog.js";
 import { messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
 import { UsageError } from "./command.js";
@@ -20,13 +20,12 @@ export interface JavaOptions {
   others: string[];
 }
 
-/** A directory of such a name holds an experiment. */
-export function isJavaFile(path: string): boolean {
-  return path.endsWith(".java") && !statSync(path, { throwIfNoEntry: false })?.isDirectory();
+export function hasJavaFile(paths: string[]): boolean {
+  loadEngine();
+  return paths.some((path) => isJavaFile(path, statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false));
 }
 
 export function runJava(paths: string[], { seed, lang, others, ...cluster }: JavaOptions): number {
-  loadEngine();
   try {
     checkJavaArguments(paths, others);
   } catch (error) {

@@ -4,7 +4,7 @@ import { runCommand } from "../../pkg/steplog.js";
 import { type Command, UsageError, integer, oneOf, parse, seedOf } from "./command.js";
 import { EXPERIMENT_HELP, EXPERIMENT_OPTIONS, knobsOf, loadExperiment } from "./experiment.js";
 import { printOutput } from "./output.js";
-import { isJavaFile, runJava } from "./run-java.js";
+import { hasJavaFile, runJava } from "./run-java.js";
 
 const UNIT_US: Record<string, number> = { us: 1, ms: 1e3, s: 1e6, min: 60e6, h: 3600e6 };
 
@@ -56,7 +56,7 @@ A Java program exits with its own status, or with 0 if it gets Ctrl-C at --until
     const [knobs, seed] = [knobsOf(values.knob), seedOf(values.seed)];
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     const given = (options: string[]): string[] => options.flatMap((option) => (option in values ? `--${option}` : []));
-    if (positionals.some(isJavaFile)) {
+    if (hasJavaFile(positionals)) {
       const others = given(["knob", "full", "json", "time-limit"]);
       return runJava(positionals, {
         brokers: integer("--brokers", brokers, 0, 2 ** 31),

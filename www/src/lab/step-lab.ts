@@ -9,6 +9,7 @@ import type { Scene, Tab } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
 import { nextTask } from "../engine/scheduler.js";
 import { messageOf } from "../error-message.js";
+import { FocusKeeper } from "../focus-keeper.js";
 import { labMessages } from "../messages/lab.js";
 import { languageOf, type Language } from "../messages/language.js";
 import type { StepPlayground } from "../playground/playground.js";
@@ -80,6 +81,7 @@ export class StepLab extends LitElement implements StepLabElement {
 
   constructor() {
     super();
+    new FocusKeeper(this, ".lab");
     this.addEventListener(COMMAND, (event) => {
       event.stopPropagation();
       this.#act((event as CustomEvent<Command>).detail);
@@ -410,17 +412,6 @@ export class StepLab extends LitElement implements StepLabElement {
     const [{ problems }, [warning]] = [state.timeline, state.lesson.warnings];
     if (warning) return text.warning(warning[this.#language]);
     return problems.length > 0 ? text.narrationProblems(problems.map((problem) => problem[this.#language])) : "";
-  }
-
-  /** Keeps the focus in the lab when a render removes the focused control. */
-  protected override update(changed: PropertyValues): void {
-    const hadFocus = this.shadowRoot?.activeElement;
-    super.update(changed);
-    if (hadFocus && !this.shadowRoot?.activeElement) this.#focusLab();
-  }
-
-  #focusLab(): void {
-    this.renderRoot.querySelector<HTMLElement>(".lab")?.focus({ preventScroll: true });
   }
 
   protected override updated(): void {

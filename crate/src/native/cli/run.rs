@@ -7,14 +7,14 @@ use std::sync::Arc;
 use super::knobs::Knobs;
 use super::run_java::is_java_file;
 use super::{Outcome, print_output, remark};
-use crate::experiment::{Ran, Report, RunMode, Topic, Variant};
+use crate::experiment::{Ran, Report, RunMode, Variant};
 use crate::lab::RUN_MAX;
 use crate::message::{Argument, Language, Message, message};
 use crate::native::run_mode::{self, Hooks, RunError};
-use crate::node::{Address, Duration};
+use crate::node::{Address, Duration, NewTopic};
 use crate::script::syntax::duration;
-use crate::view::java_run::parse_topic;
 use crate::view::report::{self, RunOptions, RunResults};
+use crate::view::topic_option::parse_topic;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -57,7 +57,7 @@ pub struct Arguments {
     pub brokers: Option<usize>,
     /// For Java files: create this topic first. Others are created on first use, with one partition. Can be repeated.
     #[arg(long = "topic", value_name = "NAME[:PARTITIONS[:REPLICAS]]", value_parser = parse_topic)]
-    pub topics: Vec<Topic>,
+    pub topics: Vec<NewTopic>,
     /// Run the nodes as processes, with real sockets, files and time.
     #[arg(long, conflicts_with = "bootstrap")]
     pub real: bool,

@@ -7,17 +7,14 @@ use std::process::ExitCode;
 use super::Outcome;
 use super::run::{Arguments, own_executable};
 use crate::experiment::RunMode;
-use crate::experiment::reader::DEFAULT_SEED;
 use crate::java::Stream;
-use crate::lab::RUN_MAX;
 use crate::message::{Argument, Message};
 use crate::native::experiment::compile_java;
 use crate::native::{random_seed, run_mode};
-use crate::view::java_run::{Conclusion, JavaOptions, JavaRun, check_arguments};
+use crate::view::java_run::{self, Conclusion, JavaOptions, JavaRun, check_arguments};
 
-/// A directory of such a name holds an experiment.
 pub fn is_java_file(path: &str) -> bool {
-    path.ends_with(".java") && !Path::new(path).is_dir()
+    java_run::is_java_file(path, Path::new(path).is_dir())
 }
 
 pub fn execute(arguments: &Arguments) -> ExitCode {
@@ -59,14 +56,13 @@ fn check(arguments: &Arguments, paths: &[String]) -> Result<(), Message> {
 
 /// In real time the user stops a program. The seed is random there, or two commands would share their member ids.
 fn options(arguments: &Arguments) -> JavaOptions {
-    let is_simulated = !arguments.real && arguments.bootstrap.is_none();
-    JavaOptions {
-        brokers: arguments.bootstrap.is_none().then(|| arguments.brokers.unwrap_or(1)),
-        topics: arguments.topics.clone(),
-        seed: arguments.seed.unwrap_or_else(|| if is_simulated { DEFAULT_SEED } else { random_seed() }),
-        until: arguments.until.or(is_simulated.then_some(RUN_MAX)),
-        language: arguments.lang,
+    let Arguments { seed, until, lang: language, .. } = *arguments;
+    let (brokers, topics) = (arguments.brokers.unwrap_or(1), arguments.topics.clone());
+    if !arguments.real && arguments.bootstrap.is_none() {
+        return JavaOptions::simulated(brokers, topics, seed, until, language);
     }
+    let brokers = arguments.bootstrap.is_none().then_some(brokers);
+    JavaOptions { brokers, topics, seed: seed.unwrap_or_else(random_seed), until, language }
 }
 
 /// Like `System.out`, it shows part of a line at once, and ignores a closed pipe.

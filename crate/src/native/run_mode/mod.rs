@@ -171,7 +171,7 @@ pub(crate) fn run_on_cluster(
 
 fn load(experiment: &Arc<Experiment>, seed: u64, clock: Clock) -> Programs {
     let setup = JavaSetup { seed, epoch_ms: clock.epoch_ms(), ..JavaSetup::default() };
-    Programs::new(Arc::clone(experiment)).with_java_setup(setup)
+    Programs::with_java_setup(Arc::clone(experiment), setup)
 }
 
 async fn proxies(

@@ -7,6 +7,7 @@ mod actions;
 mod checkpoints;
 mod details;
 mod frame_names;
+mod keyframes;
 mod recording;
 mod samples;
 

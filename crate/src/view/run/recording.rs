@@ -2,9 +2,10 @@
 //!
 //! An action discards everything after the position, so there are no branches. The oldest events can be discarded too.
 
-use std::cell::{OnceCell, RefCell};
+use std::cell::OnceCell;
 use std::collections::VecDeque;
 
+use super::keyframes::{Keyframes, State};
 use crate::lab::{Action, Lab};
 use crate::node::{EventId, Instant};
 use crate::runner::{ProcessedRecord, ProgramNote};
@@ -12,12 +13,6 @@ use crate::sim::{Event, Events, NoTrace, ReplayDiverged, Replayable, Trace};
 
 /// A replay compares its state hash with the first run's every so many events.
 const CHECK_EVERY: u64 = 32;
-
-/// Java is slow to replay, so its steps back use the states that were passed last, this many events apart.
-const RECENT_EVERY: u64 = 256;
-const RECENT_MAX: usize = 8;
-/// Larger programs would make those states cost more memory than a live run can spare.
-const RECENT_PROGRAM_BYTES_MAX: usize = 2 << 20;
 
 /// The records that a program processed during an event. Processing has no event of its own.
 #[derive(Debug, Clone)]
@@ -56,13 +51,6 @@ struct RecordedAction {
     action: Action,
 }
 
-/// A lab, and how many actions it has taken.
-#[derive(Clone)]
-struct State {
-    lab: Lab,
-    actions: usize,
-}
-
 #[derive(Clone)]
 pub(in crate::view) struct Recording {
     /// Consecutive, up to the frontier.
@@ -72,10 +60,7 @@ pub(in crate::view) struct Recording {
     /// By client: how many records its program has processed at the frontier.
     processed_counts: Vec<usize>,
     actions: Vec<RecordedAction>,
-    /// Each is the state right after an event. There is at least one.
-    keyframes: VecDeque<State>,
-    /// Like keyframes, the last one that was passed first. A replay on demand adds to them.
-    recent: RefCell<VecDeque<State>>,
+    keyframes: Keyframes,
     /// State hashes by ordinal.
     checks: Vec<(u64, u64)>,
     frontier: Lab,
@@ -108,8 +93,7 @@ impl Recording {
             java_notes: last_notes(&lab).collect(),
             processed_counts: Vec::new(),
             actions: Vec::new(),
-            keyframes: VecDeque::from([State { lab: lab.clone(), actions: 0 }]),
-            recent: RefCell::default(),
+            keyframes: Keyframes::new(lab.clone()),
             checks: Vec::new(),
             idle_until: None,
             reached: lab.now(),
@@ -140,7 +124,7 @@ impl Recording {
 
     /// The earliest position that can be reached.
     pub fn earliest(&self) -> Position {
-        let State { lab, actions } = &self.keyframes[0];
+        let State { lab, actions } = self.keyframes.first();
         Position { ordinal: lab.next_ordinal(), actions: *actions, at: lab.now() }
     }
 
@@ -218,7 +202,7 @@ impl Recording {
             self.checks.push((computed, lab.state_hash()));
         }
         self.java_notes.extend(last_notes(lab));
-        self.keep_recent(lab, self.actions.len());
+        self.pass(lab, self.actions.len());
         self.processed_counts.resize(lab.clients().len(), 0);
         for (client, count) in self.processed_counts.iter_mut().enumerate() {
             let total = lab.programs().processed_count(client);
@@ -237,12 +221,11 @@ impl Recording {
 
     /// Stores the frontier if it is right after the first `ordinal` events. Returns whether there is such a keyframe.
     pub fn add_keyframe(&mut self, ordinal: u64) -> bool {
-        let last = |keyframes: &VecDeque<State>| keyframes.back().map(|keyframe| keyframe.lab.next_ordinal());
         let is_untouched = self.idle_until.is_none() && self.actions.last().is_none_or(|taken| taken.ordinal < ordinal);
-        if ordinal == self.computed() && is_untouched && last(&self.keyframes) < Some(ordinal) {
-            self.keyframes.push_back(State { lab: self.frontier.clone(), actions: self.actions.len() });
+        if ordinal == self.computed() && is_untouched && self.keyframes.last_ordinal() < ordinal {
+            self.keyframes.push(State { lab: self.frontier.clone(), actions: self.actions.len() });
         }
-        last(&self.keyframes) == Some(ordinal)
+        self.keyframes.last_ordinal() == ordinal
     }
 
     /// Moves to just after the last computed event and the last action at or before `at`.
@@ -290,18 +273,7 @@ impl Recording {
     /// The state at the position, from the nearest keyframe or from `previous` if that is nearer.
     fn replay(&self, previous: Option<State>) -> (State, Result<(), ReplayDiverged>) {
         let Position { ordinal, actions, .. } = self.position;
-        let index = self.keyframes.partition_point(|keyframe| keyframe.lab.next_ordinal() <= ordinal);
-        let keyframe = &self.keyframes[index.saturating_sub(1)];
-        let is_nearer = |state: &State| {
-            (keyframe.lab.next_ordinal()..=ordinal).contains(&state.lab.next_ordinal()) && state.actions <= actions
-        };
-        let recent = self.recent.borrow();
-        let nearest = recent.iter().filter(|state| is_nearer(state)).max_by_key(|state| state.lab.next_ordinal());
-        let stored = nearest.unwrap_or(keyframe);
-        let previous =
-            previous.filter(|state| is_nearer(state) && state.lab.next_ordinal() >= stored.lab.next_ordinal());
-        let mut state = previous.unwrap_or_else(|| stored.clone());
-        drop(recent);
+        let mut state = self.keyframes.nearest(ordinal, actions, previous);
         loop {
             let here = state.lab.next_ordinal();
             for taken in self.actions[state.actions..actions].iter().take_while(|taken| taken.ordinal == here) {
@@ -314,17 +286,14 @@ impl Recording {
             if !state.lab.step_until(Instant(u64::MAX), &mut NoTrace) || !self.passes_check(&state.lab) {
                 return (state, Err(ReplayDiverged { branch: 0, ordinal: here + 1 }));
             }
-            self.keep_recent(&state.lab, state.actions);
+            self.pass(&state.lab, state.actions);
         }
     }
 
-    /// `lab` is right after an event.
-    fn keep_recent(&self, lab: &Lab, actions: usize) {
-        let is_due = lab.next_ordinal().is_multiple_of(RECENT_EVERY) && !self.java_notes.is_empty();
-        if is_due && lab.programs().clone_bytes() <= RECENT_PROGRAM_BYTES_MAX {
-            let mut recent = self.recent.borrow_mut();
-            recent.truncate(RECENT_MAX - 1);
-            recent.push_front(State { lab: lab.clone(), actions });
+    /// `lab` is right after an event. Only Java is so slow to replay that a step back needs temporary keyframes.
+    fn pass(&self, lab: &Lab, actions: usize) {
+        if !self.java_notes.is_empty() {
+            self.keyframes.pass(lab, actions);
         }
     }
 
@@ -349,8 +318,7 @@ impl Recording {
         self.java_notes.retain(|note| note.event < ordinal);
         self.processed_counts = (0..lab.clients().len()).map(|client| lab.programs().processed_count(client)).collect();
         self.actions.truncate(actions);
-        self.keyframes.retain(|keyframe| keyframe.lab.next_ordinal() <= ordinal);
-        self.recent.get_mut().retain(|state| state.lab.next_ordinal() <= ordinal);
+        self.keyframes.retain(|events| events <= ordinal);
         self.checks.retain(|(at, _)| *at <= ordinal);
         (self.frontier, self.idle_until) = (lab, None);
     }
@@ -370,7 +338,7 @@ impl Recording {
     /// Makes the keyframe at `ordinal` the earliest position. The events from `first_event` on stay, as causes of later
     /// ones.
     pub fn discard_before(&mut self, ordinal: u64, first_event: u64) {
-        self.keyframes.retain(|keyframe| keyframe.lab.next_ordinal() >= ordinal);
+        self.keyframes.retain(|events| events >= ordinal);
         self.events.drain(..first_event.saturating_sub(self.first_stored()) as usize);
         self.processing.retain(|processing| processing.event >= ordinal);
         self.java_notes.retain(|note| note.event >= ordinal);

@@ -7,6 +7,7 @@ import { live } from "lit/directives/live.js";
 import { customElement } from "../../custom-element.js";
 import type { Directory, LessonInfo, Position, ReplicaDirectory, Session, StepView } from "../../engine/index.js";
 import { messageOf } from "../../error-message.js";
+import { FocusKeeper } from "../../focus-keeper.js";
 import { filesMessages, type FilesMessages } from "../../messages/files.js";
 import type { Language } from "../../messages/language.js";
 import { shared } from "../../theme.js";
@@ -52,6 +53,7 @@ export class StepFiles extends LitElement {
 
   constructor() {
     super();
+    new FocusKeeper(this, ".toolbar > *");
     this.addEventListener("dragover", (event) => {
       if (!event.dataTransfer?.types.includes("Files")) return;
       event.preventDefault();
@@ -282,14 +284,6 @@ export class StepFiles extends LitElement {
             </button>`
       }
     </span>`;
-  }
-
-  /** Keeps the focus in the tab when a click removes its button. */
-  protected override update(changed: PropertyValues): void {
-    const hadFocus = this.shadowRoot?.activeElement;
-    super.update(changed);
-    if (hadFocus && !this.shadowRoot?.activeElement)
-      this.renderRoot.querySelector<HTMLElement>(".toolbar > *")?.focus({ preventScroll: true });
   }
 
   /** Scrolls the picture, but not the host page, to what is selected or newest. */

@@ -21,6 +21,7 @@ use crate::native::nodes::{TemporaryDirectory, topology};
 use crate::native::os::{Signal, StopSignals};
 use crate::native::{file_disk, logging, text};
 use crate::node::NewTopic;
+use crate::view::topic_option::DEFAULT_REPLICAS;
 
 /// Nodes that have not ended by then are killed.
 const SHUTDOWN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(30);
@@ -80,7 +81,7 @@ async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
     let timeouts = topology::FAST_FAILOVER.iter().filter(|_| arguments.fast_failover);
     let timeouts = timeouts.map(|(key, value)| format!("{key}={value}"));
     let set: Vec<String> = timeouts.chain(arguments.set).chain(arguments.memory_limit.setting()).collect();
-    for topic in topics.iter_mut().filter(|topic| topic.replication_factor == topics::DEFAULT_REPLICAS) {
+    for topic in topics.iter_mut().filter(|topic| topic.replication_factor == DEFAULT_REPLICAS) {
         topic.replication_factor = i16::try_from(brokers).unwrap_or(REPLICAS).min(REPLICAS);
     }
     let temporary = directory.is_none().then(|| TemporaryDirectory::create("cluster")).transpose();

@@ -1,6 +1,6 @@
 //! The clients' config keys as Kafka's ConfigDef has them. A Java program passes objects, so their types matter.
 
-use super::data::{IntoData, list};
+use super::data::{ToData, list};
 use crate::client::config::KnownKey;
 use crate::client::{AdminConfig, ConfigError, ConsumerSettings, ProducerSettings, ShareConsumerSettings};
 use crate::experiment::ClientKind;

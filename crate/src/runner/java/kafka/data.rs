@@ -10,7 +10,7 @@ use crate::node::{
 };
 
 macro_rules! list {
-    ($($item:expr),* $(,)?) => { Data::List(vec![$($item.into_data()),*]) };
+    ($($item:expr),* $(,)?) => { Data::List(vec![$($item.to_data()),*]) };
 }
 pub(super) use list;
 
@@ -114,48 +114,48 @@ impl<A: FromData, B: FromData> FromData for (A, B) {
     }
 }
 
-pub(super) trait IntoData {
-    fn into_data(self) -> Data;
+pub(super) trait ToData {
+    fn to_data(&self) -> Data;
 }
 
-macro_rules! into_data {
+macro_rules! to_data {
     ($($name:ident: $type:ty => $data:expr;)*) => {$(
-        impl IntoData for $type {
-            fn into_data(self) -> Data {
+        impl ToData for $type {
+            fn to_data(&self) -> Data {
                 let $name = self;
                 $data
             }
         }
     )*};
 }
-pub(super) use into_data;
+pub(super) use to_data;
 
-into_data! {
-    data: Data => data;
-    value: bool => Data::Bool(value);
-    value: i32 => Data::Int(value);
-    value: i64 => Data::Long(value);
+to_data! {
+    value: bool => Data::Bool(*value);
+    value: i32 => Data::Int(*value);
+    value: i64 => Data::Long(*value);
     call: CallId => Data::Long(call.0.cast_signed());
-    text: &str => Data::Text(text.to_owned());
-    text: String => Data::Text(text);
-    bytes: Bytes => Data::Bytes(bytes.into());
-    it: Exception => list![it.class, it.message, it.cause.map(|cause| *cause)];
+    text: &str => Data::Text((*text).to_owned());
+    text: String => Data::Text(text.clone());
+    bytes: Bytes => Data::Bytes(bytes.to_vec());
+    it: Exception => list![it.class, it.message, it.cause];
+    it: Box<Exception> => it.as_ref().to_data();
 }
 
-impl<T: IntoData> IntoData for Option<T> {
-    fn into_data(self) -> Data {
-        self.map_or(Data::Null, T::into_data)
+impl<T: ToData> ToData for Option<T> {
+    fn to_data(&self) -> Data {
+        self.as_ref().map_or(Data::Null, T::to_data)
     }
 }
 
-impl<T: IntoData> IntoData for Vec<T> {
-    fn into_data(self) -> Data {
-        Data::List(self.into_iter().map(T::into_data).collect())
+impl<T: ToData> ToData for Vec<T> {
+    fn to_data(&self) -> Data {
+        Data::List(self.iter().map(T::to_data).collect())
     }
 }
 
-impl<A: IntoData, B: IntoData> IntoData for (A, B) {
-    fn into_data(self) -> Data {
+impl<A: ToData, B: ToData> ToData for (A, B) {
+    fn to_data(&self) -> Data {
         list![self.0, self.1]
     }
 }

@@ -10,7 +10,7 @@ mod replies;
 
 use std::collections::VecDeque;
 
-use self::data::{Arguments, IntoData, list};
+use self::data::{Arguments, ToData};
 use crate::experiment::ClientKind;
 use crate::java::{Caller, Data};
 use crate::message::{Message, message};
@@ -61,7 +61,7 @@ impl KafkaCalls {
     ) -> Option<Result<Data, Message>> {
         Some(match method {
             "knownKeys" => Ok(config::known_keys(arguments.take()?)),
-            "validate" => config::validate(arguments.take()?, arguments.take()?).map(IntoData::into_data),
+            "validate" => config::validate(arguments.take()?, arguments.take()?).map(|errors| errors.to_data()),
             "create" => {
                 let (kind, pairs): (_, Vec<(String, String)>) = (arguments.take()?, arguments.take()?);
                 let config = pairs.into_iter().filter(|(key, _)| key != "bootstrap.servers").collect();
@@ -75,7 +75,7 @@ impl KafkaCalls {
                 if let Some(timeout) = timeout {
                     command = Command::Extended(ExtendedCommand::WithTimeout { timeout, command: Box::new(command) });
                 }
-                Ok(clients.order(client, command).into_data())
+                Ok(clients.order(client, command).to_data())
             }
             "take" => {
                 let mailbox = self.mailboxes.entry(arguments.take()?).or_default();
@@ -95,7 +95,7 @@ impl KafkaCalls {
         if let Reply::Polled { batches, .. } = reply {
             mailbox.batches.clone_from(batches);
         }
-        mailbox.replies.push_back(list![call, kind, value]);
+        mailbox.replies.push_back(Data::List(vec![call.to_data(), kind.to_data(), value]));
         std::mem::take(&mut mailbox.waiting).into_iter().collect()
     }
 }

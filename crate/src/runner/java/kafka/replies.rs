@@ -1,6 +1,6 @@
 //! The replies that the Java classes read. `steplog.Wire` takes the fields in this order.
 
-use super::data::{IntoData, into_data, list};
+use super::data::{ToData, list, to_data};
 use crate::java::Data;
 use crate::node::{
     ClusterMetadata, ClusterNode, ConsumerRecord, DescribedConfig, ExtendedReply, FetchedBatch, GroupDescription,
@@ -12,29 +12,29 @@ use crate::wire::Uuid;
 
 /// The kind of a reply and its value. `None` for a reply to a command that Java programs do not use.
 pub(super) fn convert(reply: &Reply) -> Option<(&'static str, Data)> {
-    let result = match reply.clone() {
+    let result = match reply {
         Reply::Returned => return Some(("returned", Data::Null)),
-        Reply::Failed(exception) => return Some(("failed", exception.into_data())),
-        Reply::Threw(exception) => return Some(("threw", exception.into_data())),
+        Reply::Failed(exception) => return Some(("failed", exception.to_data())),
+        Reply::Threw(exception) => return Some(("threw", exception.to_data())),
         Reply::Rebalance { event, partitions } => return Some(("rebalance", list![event, partitions])),
         Reply::Extended(ExtendedReply::InBatch { partition, is_last }) => {
             return Some(("inBatch", list![partition, is_last]));
         }
         Reply::Done => Data::Null,
-        Reply::Acked(metadata) => metadata.into_data(),
-        Reply::Polled { records, batches } => polled(records, &batches, &[]),
-        Reply::Acquired { records, delivery_counts, batches } => polled(records, &batches, &delivery_counts),
-        Reply::Offset(offset) => offset.into_data(),
-        Reply::Offsets(offsets) => offsets.into_data(),
-        Reply::Assignment(partitions) => partitions.into_data(),
-        Reply::GroupMetadata(group) => group.into_data(),
-        Reply::Group(group) => group.into_data(),
-        Reply::Extended(ExtendedReply::Topics(topics)) => topics.into_data(),
-        Reply::Extended(ExtendedReply::Offsets(offsets)) => offsets.into_data(),
-        Reply::Extended(ExtendedReply::Timestamps(offsets)) => offsets.into_data(),
-        Reply::Extended(ExtendedReply::Metadata(cluster)) => cluster.into_data(),
-        Reply::Extended(ExtendedReply::Configs(configs)) => configs.into_data(),
-        Reply::Extended(ExtendedReply::Groups(groups)) => groups.into_data(),
+        Reply::Acked(metadata) => metadata.to_data(),
+        Reply::Polled { records, batches } => polled(records, batches, &[]),
+        Reply::Acquired { records, delivery_counts, batches } => polled(records, batches, delivery_counts),
+        Reply::Offset(offset) => offset.to_data(),
+        Reply::Offsets(offsets) => offsets.to_data(),
+        Reply::Assignment(partitions) => partitions.to_data(),
+        Reply::GroupMetadata(group) => group.to_data(),
+        Reply::Group(group) => group.to_data(),
+        Reply::Extended(ExtendedReply::Topics(topics)) => topics.to_data(),
+        Reply::Extended(ExtendedReply::Offsets(offsets)) => offsets.to_data(),
+        Reply::Extended(ExtendedReply::Timestamps(offsets)) => offsets.to_data(),
+        Reply::Extended(ExtendedReply::Metadata(cluster)) => cluster.to_data(),
+        Reply::Extended(ExtendedReply::Configs(configs)) => configs.to_data(),
+        Reply::Extended(ExtendedReply::Groups(groups)) => groups.to_data(),
         Reply::Extended(ExtendedReply::Acknowledged { partition, topic_id, offsets, failure, commit }) => {
             list![partition, topic_id, offsets, failure, commit]
         }
@@ -44,14 +44,14 @@ pub(super) fn convert(reply: &Reply) -> Option<(&'static str, Data)> {
 }
 
 /// A record's timestamp type is only in its batch.
-fn polled(records: Vec<ConsumerRecord>, batches: &[FetchedBatch], delivery_counts: &[i16]) -> Data {
+fn polled(records: &[ConsumerRecord], batches: &[FetchedBatch], delivery_counts: &[i16]) -> Data {
     let append_time_ranges: Vec<_> = batches
         .iter()
         .filter_map(|fetched| Some((&fetched.partition, Batch::new(fetched.bytes.clone()).ok()?)))
         .filter(|(_, batch)| batch.timestamp_type() == TimestampType::LogAppendTime)
         .map(|(partition, batch)| (partition, batch.base_offset()..batch.next_offset()))
         .collect();
-    let convert = |(index, it): (usize, ConsumerRecord)| {
+    let convert = |(index, it): (usize, &ConsumerRecord)| {
         let is_append_time = append_time_ranges
             .iter()
             .any(|(partition, range)| **partition == it.partition && range.contains(&it.offset));
@@ -68,10 +68,10 @@ fn polled(records: Vec<ConsumerRecord>, batches: &[FetchedBatch], delivery_count
             count
         ]
     };
-    Data::List(records.into_iter().enumerate().map(convert).collect())
+    Data::List(records.iter().enumerate().map(convert).collect())
 }
 
-into_data! {
+to_data! {
     it: TopicPartition => list![it.topic, it.partition];
     it: RecordMetadata => list![it.partition.partition, it.offset, it.timestamp];
     it: OffsetAndMetadata => list![it.offset, it.leader_epoch, it.metadata];
@@ -81,15 +81,15 @@ into_data! {
         RebalanceEvent::Assigned => "Assigned",
         RebalanceEvent::Revoked => "Revoked",
         RebalanceEvent::Lost => "Lost",
-    }.into_data();
+    }.to_data();
     it: Uuid => Data::Bytes(it.0.to_vec());
     it: ClusterNode => list![it.id, it.address.host, i32::from(it.address.port)];
     it: ClusterMetadata => list![it.version.map(i64::from), it.cluster_id, it.controller, it.brokers, it.topics];
     it: TopicDescription => list![it.name, it.id, it.is_internal, it.partitions];
     it: PartitionInfo => {
         let PartitionInfo { partition, state, offline_replicas } = it;
-        let (elr, last_known_elr) = (state.eligible_leader_replicas, state.last_known_elr);
-        list![partition, state.leader, state.replicas, state.isr, offline_replicas, elr, last_known_elr]
+        let elr = &state.eligible_leader_replicas;
+        list![partition, state.leader, state.replicas, state.isr, offline_replicas, elr, state.last_known_elr]
     };
     it: DescribedConfig => {
         let (source, config_type) = (i32::from(it.source), i32::from(it.config_type));

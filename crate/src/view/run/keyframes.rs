@@ -1,0 +1,83 @@
+//! The states from which a recording replays.
+
+use std::cell::RefCell;
+use std::collections::VecDeque;
+
+use crate::lab::Lab;
+use crate::sim::Replayable;
+
+/// Events between two temporary keyframes.
+const TEMPORARY_EVERY: u64 = 256;
+const TEMPORARY_MAX: usize = 8;
+/// Larger programs would make temporary keyframes cost more memory than a live run can spare.
+const TEMPORARY_PROGRAM_BYTES_MAX: usize = 2 << 20;
+
+/// A lab, and how many actions it has taken.
+#[derive(Clone)]
+pub(super) struct State {
+    pub lab: Lab,
+    pub actions: usize,
+}
+
+impl State {
+    pub fn ordinal(&self) -> u64 {
+        self.lab.next_ordinal()
+    }
+}
+
+/// Each is the state right after an event. A few temporary ones follow the position, where replaying is slow.
+#[derive(Clone)]
+pub(super) struct Keyframes {
+    /// In order. There is at least one.
+    permanent: VecDeque<State>,
+    /// The last one that was passed is first. A replay on demand adds to them.
+    temporary: RefCell<VecDeque<State>>,
+}
+
+impl Keyframes {
+    pub fn new(lab: Lab) -> Keyframes {
+        Keyframes { permanent: VecDeque::from([State { lab, actions: 0 }]), temporary: RefCell::default() }
+    }
+
+    pub fn first(&self) -> &State {
+        &self.permanent[0]
+    }
+
+    pub fn last_ordinal(&self) -> u64 {
+        self.permanent.back().map_or(0, State::ordinal)
+    }
+
+    pub fn push(&mut self, state: State) {
+        self.permanent.push_back(state);
+    }
+
+    /// Keeps a temporary copy of `lab` if one is due.
+    pub fn pass(&self, lab: &Lab, actions: usize) {
+        let is_due = lab.next_ordinal().is_multiple_of(TEMPORARY_EVERY);
+        if is_due && lab.programs().clone_bytes() <= TEMPORARY_PROGRAM_BYTES_MAX {
+            let mut temporary = self.temporary.borrow_mut();
+            temporary.truncate(TEMPORARY_MAX - 1);
+            temporary.push_front(State { lab: lab.clone(), actions });
+        }
+    }
+
+    /// The last state that has at most these many events and actions. It is `current` unless a keyframe is later.
+    pub fn nearest(&self, ordinal: u64, actions: usize, current: Option<State>) -> State {
+        let is_before = |state: &State| state.ordinal() <= ordinal && state.actions <= actions;
+        let index = self.permanent.partition_point(|keyframe| keyframe.ordinal() <= ordinal);
+        let temporary = self.temporary.borrow();
+        let candidates = temporary.iter().filter(|state| is_before(state));
+        let stored = candidates.fold(&self.permanent[index.saturating_sub(1)], |nearest, state| {
+            if state.ordinal() > nearest.ordinal() { state } else { nearest }
+        });
+        current
+            .filter(|state| is_before(state) && state.ordinal() >= stored.ordinal())
+            .unwrap_or_else(|| stored.clone())
+    }
+
+    /// Keeps those whose number of events passes the test.
+    pub fn retain(&mut self, is_kept: impl Fn(u64) -> bool) {
+        self.permanent.retain(|state| is_kept(state.ordinal()));
+        self.temporary.get_mut().retain(|state| is_kept(state.ordinal()));
+    }
+}
