@@ -6,7 +6,7 @@ import { test } from "node:test";
 
 import { Session, compileCatalog } from "../../www/pkg/steplog.js";
 import { compileExperiments, entries } from "../../www/scripts/experiments.ts";
-import { readGroups } from "../../www/scripts/lesson-groups.ts";
+import { readCurriculum } from "../../www/scripts/lesson-groups.ts";
 import { narration } from "../../www/scripts/narration.ts";
 import { temporaryDirectory } from "../support/processes.mjs";
 
@@ -66,10 +66,10 @@ test("a mistake in the groups is reported with its group", () => {
     ["", "it has no lessons: add one, or remove the group"],
   ]) {
     const text = group(listed, "a b:lost");
-    assert.throws(() => readGroups(text, entries(small)), { message: `the group "A": ${message}` });
+    assert.throws(() => readCurriculum(text, entries(small)), { message: `the group "A": ${message}` });
   }
-  assert.throws(() => readGroups(group('"small"', "a b:lots"), entries(small)), /"lost".*cards\[0\]\.cells\[1\]/s);
-  assert.throws(() => readGroups('[[group]]\ntitel = "A"', []), /Unrecognized key: "titel"\s+→ at group\[0\]/);
+  assert.throws(() => readCurriculum(group('"small"', "a b:lots"), entries(small)), /"lost".*cards\[0\]\.cells\[1\]/s);
+  assert.throws(() => readCurriculum('[[group]]\ntitel = "A"', []), /Unrecognized key: "titel"\s+→ at group\[0\]/);
 });
 
 test("the narration has each sentence once, for every knob value, without placeholders or markup", () => {

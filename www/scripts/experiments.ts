@@ -9,18 +9,18 @@ import { didYouMean } from "../src/bin/command.js";
 import { experimentName, readExperiment } from "../src/bin/experiment-file.js";
 import { loadEngine } from "../src/bin/experiment.js";
 import type { Catalog, Entry } from "../src/site/catalog.js";
+import type { Curriculum } from "../src/site/curriculum.js";
 import { readJavaLibrary } from "./java-library.js";
-import { readGroups } from "./lesson-groups.js";
+import { readCurriculum } from "./lesson-groups.js";
 import { root } from "./root.mjs";
 import { experimentIndexes } from "./search.js";
 import { inContext } from "./toml-file.js";
 
 const GROUPS_FILE = "book/lessons.toml";
 
-export interface Experiments {
+export interface Experiments extends Curriculum {
   /** By name. */
   compiled: Map<string, CompiledExperiment>;
-  groups: Catalog["groups"];
   /** The text of each file, by name. */
   sources: Map<string, string>;
 }
@@ -46,8 +46,10 @@ export function compileExperiments(files: string[] = []): Experiments {
   const own = files.map((file): [string, string, string] => [experimentName(file), file, readExperiment(file)]);
   const all = compileCatalog({ experiments: builtIn, files: own });
   const sources = new Map([...builtIn, ...own.map(([name, , text]) => [name, text] as const)]);
-  const groups = inContext(GROUPS_FILE, () => readGroups(readFileSync(join(root, GROUPS_FILE), "utf8"), entries(all)));
-  return { compiled: new Map(all.map((experiment) => [experiment.name, experiment])), groups, sources };
+  const curriculum = inContext(GROUPS_FILE, () =>
+    readCurriculum(readFileSync(join(root, GROUPS_FILE), "utf8"), entries(all)),
+  );
+  return { compiled: new Map(all.map((experiment) => [experiment.name, experiment])), ...curriculum, sources };
 }
 
 export function findExperiment({ compiled }: Experiments, name: string): CompiledExperiment {
@@ -56,12 +58,12 @@ export function findExperiment({ compiled }: Experiments, name: string): Compile
   return found;
 }
 
-export function writeExperiments({ compiled, groups, sources }: Experiments): void {
+export function writeExperiments({ compiled, sources, ...curriculum }: Experiments): void {
   const directory = join(root, "www/public/experiments");
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory);
   for (const { name, bytes } of compiled.values()) writeFileSync(join(directory, `${name}.bin`), bytes);
-  const catalog: Catalog = { groups, experiments: entries([...compiled.values()]) };
+  const catalog: Catalog = { ...curriculum, experiments: entries([...compiled.values()]) };
   writeFileSync(join(directory, "index.json"), JSON.stringify(catalog));
   for (const [language, index] of Object.entries(experimentIndexes(catalog, sources)))
     writeFileSync(join(directory, `search-${language}.json`), JSON.stringify(index));

@@ -1,8 +1,9 @@
-// Reads book/lessons.toml: the topics of the landing page, each with its question, picture and lessons.
+// Reads book/lessons.toml: the route, and the topics of the landing page, each with its question, picture and lessons.
 import { z } from "zod";
 
 import { didYouMean } from "../src/bin/command.js";
-import type { Entry, Group } from "../src/site/catalog.js";
+import type { Entry } from "../src/site/catalog.js";
+import type { Curriculum } from "../src/site/curriculum.js";
 import { bilingual, inContext, parseToml } from "./toml-file.js";
 
 /** src/site/topic-picture.ts has a style for each. */
@@ -29,11 +30,13 @@ const picture = z.strictObject({
 });
 
 const file = z.strictObject({
+  route: z.array(z.string()).default([]),
+  challenges: z.record(z.string(), z.string()).default({}),
   group: z.array(z.strictObject({ title: bilingual, question: bilingual, picture, lessons: z.array(z.string()) })),
 });
 
-export function readGroups(text: string, experiments: Entry[]): Group[] {
-  const groups = parseToml(text, file).group;
+export function readCurriculum(text: string, experiments: Entry[]): Curriculum {
+  const { route, challenges, group: groups } = parseToml(text, file);
   const known = experiments.map(({ name }) => name);
   const listed = new Set<string>();
   for (const { title, lessons } of groups)
@@ -47,5 +50,9 @@ export function readGroups(text: string, experiments: Entry[]): Group[] {
         listed.add(name);
       }
     });
-  return groups;
+  for (const name of [...route, ...Object.keys(challenges)])
+    if (!listed.has(name)) throw new Error(`no group has the lesson \`${name}\`${didYouMean(name, [...listed])}`);
+  for (const name of Object.values(challenges))
+    if (!known.includes(name)) throw new Error(`there is no challenge \`${name}\`${didYouMean(name, known)}`);
+  return { route, groups, challenges };
 }

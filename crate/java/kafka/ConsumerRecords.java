@@ -81,7 +81,11 @@ public class ConsumerRecords<K, V> implements Iterable<ConsumerRecord<K, V>> {
     public Map<TopicPartition, OffsetAndMetadata> nextOffsets() { return nextOffsets; }
     public Set<TopicPartition> partitions() { return Collections.unmodifiableSet(records.keySet()); }
     public Iterator<ConsumerRecord<K, V>> iterator() { return of(null).iterator(); }
-    public int count() { return of(null).size(); }
+    public int count() {
+        int count = 0;
+        for (List<ConsumerRecord<K, V>> part : records.values()) count += part.size();
+        return count;
+    }
     public boolean isEmpty() { return records.isEmpty(); }
     private List<ConsumerRecord<K, V>> of(String topic) {
         List<ConsumerRecord<K, V>> all = new ArrayList<>();

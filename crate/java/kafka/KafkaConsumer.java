@@ -59,7 +59,7 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
     private void subscribeMatching(Pattern pattern, ConsumerRebalanceListener listener) {
         if (pattern == null) throw new IllegalArgumentException("Topic pattern to subscribe to cannot be null");
         // Of the supported flags, only this one matters for topic names.
-        String flags = pattern.translated.toString().startsWith("(?i)") ? "(?i)" : "";
+        String flags = pattern.ignoresCase ? "(?i)" : "";
         delegate.subscribe("subscribePattern", flags + pattern.pattern(), listener);
     }
     private void subscribeOnBroker(SubscriptionPattern pattern, ConsumerRebalanceListener listener) {

@@ -75,7 +75,7 @@ public class KafkaFuture<T> implements Future<T> {
         return getNow(null);
     }
     public T get(long time, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-        if (!Threads.await(() -> done, Math.max(0, unit.toNanos(time)))) throw new TimeoutException();
+        if (!Threads.await(() -> done, unit.limit(time))) throw new TimeoutException();
         return getNow(null);
     }
     public T getNow(T ifAbsent) throws InterruptedException, ExecutionException {

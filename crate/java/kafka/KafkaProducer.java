@@ -253,7 +253,7 @@ final class FutureRecordMetadata implements Future<RecordMetadata> {
     }
     public RecordMetadata get(long time, TimeUnit unit) throws InterruptedException, ExecutionException,
         TimeoutException {
-        if (Threads.await(() -> isDone(), Math.max(0, unit.toNanos(time)))) return get();
+        if (Threads.await(() -> isDone(), unit.limit(time))) return get();
         throw new TimeoutException("Timeout after waiting for " + unit.toMillis(time) + " ms.");
     }
 }

@@ -34,12 +34,7 @@ final class Encoding {
         if (name == null) name = configs.get(key);
         return name instanceof String text ? Charset.forName(text) : StandardCharsets.UTF_8;
     }
-    static byte[] remaining(ByteBuffer data) {
-        if (data == null) return null;
-        byte[] bytes = new byte[data.remaining()];
-        for (int i = 0; i < bytes.length; i++) bytes[i] = data.get(data.position() + i);
-        return bytes;
-    }
+    static byte[] remaining(ByteBuffer data) { return data == null ? null : data.rest(); }
     static byte[] write(long value, int size) {
         byte[] bytes = new byte[size];
         for (; size > 0; value >>= 8) bytes[--size] = (byte) value;

@@ -16,13 +16,14 @@ public final class Double extends Number implements Comparable<Double> {
     public static double parseDouble(String text) { return parse(text.trim(), false); }
     static double parse(String text, boolean single) {
         if (text.isEmpty()) throw new NumberFormatException("empty String");
+        int[] match = Vm.find("^([+-]?(?:\\d+\\.?\\d*|\\.\\d+)(?:[eE][+-]?\\d+)?)[fFdD]?$", text, 0);
+        String number = match.length == 0 ? null : text.substring(0, match[3]);
+        if (number != null) return single ? Vm.parseFloat(number) : Vm.parseDouble(number);
         if (Vm.find("^[+-]?NaN$", text, 0).length > 0) return NaN;
         if (Vm.find("^[+-]?Infinity$", text, 0).length > 0) return (text.startsWith("-") ? -1 : 1) * POSITIVE_INFINITY;
         if (Vm.find("^[+-]?0[xX].*[pP]", text, 0).length > 0) Vm.unsupported("hexadecimal floating-point text");
         if (Vm.find("^[+-]?\\d*\\.\\d*\\.", text, 0).length > 0) throw new NumberFormatException("multiple points");
-        int[] match = Vm.find("^([+-]?(?:\\d+\\.?\\d*|\\.\\d+)(?:[eE][+-]?\\d+)?)[fFdD]?$", text, 0);
-        if (match.length == 0) throw new NumberFormatException("For input string: \"" + text + "\"");
-        return single ? Vm.parseFloat(text.substring(0, match[3])) : Vm.parseDouble(text.substring(0, match[3]));
+        throw new NumberFormatException("For input string: \"" + text + "\"");
     }
     public static String toString(double value) { return Decimal.toString(value, false); }
     public static long doubleToRawLongBits(double value) { return Vm.doubleBits(value); }

@@ -70,6 +70,7 @@ public final class Calendar {
         else setTime(Date.of(getTime().fields().plusMonths(field == YEAR ? 12L * n : n)));
     }
     public boolean equals(Object other) { return other instanceof Calendar it && getTime().equals(it.getTime()); }
+    public int hashCode() { return getTime().hashCode(); }
     public String toString() { Vm.unsupported("Calendar.toString"); return null; }
 }
 

@@ -114,6 +114,7 @@ public class LinkedList<E> extends ArrayStore<E> implements DequeAliases<E> {
     public LinkedList(Collection<? extends E> c) { addAll(c); }
     public void addFirst(E e) { super.add(0, e); }
     public void addLast(E e) { super.add(e); }
+    public boolean offer(E e) { return add(e); }
     public E getFirst() { return get(end(0)); }
     public E getLast() { return get(end(count - 1)); }
     public E removeFirst() { return remove(end(0)); }

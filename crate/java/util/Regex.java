@@ -12,21 +12,23 @@ public final class Pattern implements java.io.Serializable {
     private final String source;
     private final StringBuilder translated = new StringBuilder();
     private final List<String> groupNames = new ArrayList<>(); // null for a group without a name
+    private final boolean ignoresCase; // by its flags, whatever its source says
     private boolean hasBoundary, hasInnerDollar, endsInDollar;
     private int at, flags;
-    /** The one character that it matches, if it is that simple. Most calls of `split` then need no Vm.find. */
+    /** The one text that it matches, if it is that simple. Most calls of `split` then need no Vm.find. */
     private String plain;
 
     private Pattern(String source, int flags) {
         this.source = source;
         require((flags & ~(CASE_INSENSITIVE | DOTALL)) == 0);
         this.flags = flags;
+        ignoresCase = (flags & CASE_INSENSITIVE) != 0;
         alternatives();
         require(at == source.length());
         boolean isEscaped = at == 2 && source.charAt(0) == '\\' && source.charAt(1) < 'A';
-        if (flags == 0 && (isEscaped || source.equals("\\|") || at == 1 && !".^$|".contains(source))) {
-            plain = source.substring(at - 1);
-        }
+        boolean isLiteral = at > 0;
+        for (char c : source.toCharArray()) isLiteral &= "\\[(.^$|*+?{".indexOf(c) < 0;
+        if (flags == 0 && (isLiteral || isEscaped || source.equals("\\|"))) plain = source.substring(isLiteral ? 0 : 1);
     }
     public static Pattern compile(String regex) { return new Pattern(regex, 0); }
     public static Pattern compile(String regex, int flags) { return new Pattern(regex, flags); }
@@ -157,7 +159,7 @@ public final class Pattern implements java.io.Serializable {
     int[] search(String text, int from, boolean anchored, boolean whole) {
         if (plain != null && !anchored) {
             int start = text.indexOf(plain, from);
-            return start < 0 ? null : new int[] {start, start + 1};
+            return start < 0 ? null : new int[] {start, start + plain.length()};
         }
         char last = text.isEmpty() ? ' ' : text.charAt(text.length() - 1);
         // `$` also matches before a last line terminator. At the pattern's end it becomes a group that is cut off.

@@ -19,7 +19,7 @@ use crate::script::program::{ConsumerCall, StatementKind};
 const MAGIC: &[u8; 8] = b"STEPLOG\0";
 
 /// Increase this whenever the serialized form of [`Lesson`], or of a type in it, changes after a release.
-const FORMAT_VERSION: u16 = 3;
+const FORMAT_VERSION: u16 = 4;
 
 /// Everything in one `experiment.toml`. A file without knobs has one variant.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -49,6 +49,8 @@ pub struct Knob {
     pub label: Option<Text>,
     pub values: Vec<KnobValue>,
     pub default: String,
+    /// The value that the last step offers.
+    pub(crate) suggested: Option<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -83,11 +85,31 @@ pub struct Presentation {
     pub(crate) labels: Vec<(String, Text)>,
     /// The topics that are drawn. Empty means all.
     pub topics: Vec<String>,
+    pub(crate) details: Vec<Detail>,
     pub counters: Vec<Counter>,
     pub bars: Vec<Bar>,
     pub steps: Vec<NarrationStep>,
     pub challenge: Option<Challenge>,
     pub console: ConsoleSetup,
+}
+
+/// A part of the lab that a lesson can show or hide.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Detail {
+    Positions,
+    CommittedOffsets,
+    HighWatermarks,
+    Isr,
+    /// Leader epochs, and the generations of groups.
+    Epochs,
+    Program,
+    /// The tabs, the knobs and the footer. If hidden, they appear at the last step.
+    Controls,
+    LagChart,
+    SequenceNumbers,
+    Quorum,
 }
 
 /// What a playground's console starts with.
@@ -358,12 +380,18 @@ impl Variant {
 impl Presentation {
     /// The presentation of a file that has no `[lesson]` section, counters, bars or steps.
     pub fn default_for(experiment: &Experiment) -> Presentation {
+        use Detail::{CommittedOffsets, Controls, Epochs, HighWatermarks, Isr, Positions, Program};
         let drawn = experiment.clients.iter().filter(|client| !only_measures(experiment, client));
         Presentation {
             clients: drawn.map(|client| client.name.clone()).collect(),
             topics: experiment.focus.topics.clone(),
+            details: vec![Positions, CommittedOffsets, HighWatermarks, Isr, Epochs, Program, Controls],
             ..Presentation::default()
         }
+    }
+
+    pub(crate) fn shows(&self, detail: Detail) -> bool {
+        self.details.contains(&detail)
     }
 
     pub(crate) fn label(&self, client: &str) -> Option<&Text> {

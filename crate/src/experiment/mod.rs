@@ -27,7 +27,7 @@ pub(crate) mod writer;
 
 pub(crate) use self::config::{INTERNAL_TOPIC_KEYS, InvalidConfig, simulated_address};
 pub(crate) use self::control::CONTROL_TOKEN;
-pub(crate) use self::lesson::FrameFocus;
+pub(crate) use self::lesson::{Detail, FrameFocus};
 #[doc(hidden)]
 pub use self::{
     FaultKind as Harm, FaultTransition as Turn, NodeSelector as Whom, QueryKind as Asks, QueryResult as Answer,

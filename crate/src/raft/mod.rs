@@ -24,6 +24,7 @@ mod roles;
 mod snapshot_generator;
 mod snapshots;
 mod voter_records;
+mod voter_state;
 mod voting;
 
 use std::collections::VecDeque;
@@ -49,6 +50,7 @@ pub(crate) use directory_check::startup_error;
 pub use links::QuorumSend;
 pub use messages::QuorumRequest;
 pub(crate) use snapshots::read_bootstrap_records;
+pub(crate) use voter_state::VoterRole;
 
 pub const METADATA_TOPIC: &str = "__cluster_metadata";
 /// Set in the flush tokens of the metadata log, and clear in those of partitions.

@@ -158,7 +158,7 @@ impl<'a> Context<'a> {
     }
 
     /// What the reader has added to the time for each record.
-    pub fn processing_time(&self) -> Duration {
+    pub fn processing_time(&self) -> Option<Duration> {
         self.processes[self.client].direct.processing_time()
     }
 

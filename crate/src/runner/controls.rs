@@ -60,9 +60,10 @@ impl Programs {
         self.direct(client)?.stream().cloned().or_else(|| self.outline(client).stream)
     }
 
-    /// `None` if the client's program handles no records.
+    /// The reader's, or else the program's. `None` if the client's program handles no records.
     pub(crate) fn processing_time(&self, client: usize) -> Option<Duration> {
-        self.outline(client).handles_records.then_some(self.direct(client)?.processing_time())
+        let own = self.outline(client).processing_time?;
+        Some(self.direct(client)?.processing_time().unwrap_or(own))
     }
 
     /// The topics that the reader has asked for and the cluster has not created yet.

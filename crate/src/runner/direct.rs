@@ -49,8 +49,8 @@ pub(super) struct DirectControl {
     sends: BTreeMap<CallId, usize>,
     /// With its action.
     stream: Option<(usize, Streaming)>,
-    /// For each record that the program handles.
-    processing_time: Duration,
+    /// For each record that the program handles, in place of the program's own.
+    processing_time: Option<Duration>,
     /// The action that closes the client once its program is between two calls.
     closing: Option<usize>,
     /// The action that started the client last.
@@ -182,12 +182,12 @@ impl DirectControl {
 
     // --- rates ---
 
-    pub fn processing_time(&self) -> Duration {
+    pub fn processing_time(&self) -> Option<Duration> {
         self.processing_time
     }
 
     pub fn set_processing_time(&mut self, time: Duration) {
-        self.processing_time = time;
+        self.processing_time = Some(time);
     }
 
     pub fn stream(&self) -> Option<&Stream> {

@@ -41,10 +41,11 @@ use self::program::{Outline, Position, Program};
 pub(crate) use self::recorder::ProgramNote;
 use self::recorder::Recorder;
 use self::warm_up::WarmUp;
+pub(crate) use self::workers::Thread;
 use crate::experiment::{Client, Experiment, FaultTransition, Party};
 use crate::java::Stream;
 use crate::message::{Message, message};
-use crate::node::{CallId, Command, ConsumerRecord, Duration, Instant, Reply};
+use crate::node::{CallId, Command, Duration, Instant, Reply};
 use crate::ordered::BTreeSet;
 use crate::script::Measures;
 use crate::script::expression::Expr;
@@ -373,8 +374,8 @@ impl Programs {
     }
 
     /// For each worker thread of a client, the record that it is processing, and then those in its own queue.
-    pub(crate) fn records_by_thread(&self, client: usize) -> Vec<Vec<&ConsumerRecord>> {
-        self.processes.get(client).map_or_else(Vec::new, |process| process.workers.records_by_thread())
+    pub(crate) fn worker_threads(&self, client: usize, now: Instant) -> Vec<Thread<'_>> {
+        self.processes.get(client).map_or_else(Vec::new, |process| process.workers.threads(now))
     }
 
     // --- measures ---

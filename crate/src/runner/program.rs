@@ -6,7 +6,7 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 use super::context::Context;
 use super::java::Java;
 use crate::experiment::{Experiment, Stream};
-use crate::node::{CallId, Instant, Reply};
+use crate::node::{CallId, Duration, Instant, Reply};
 
 /// A program's execution state, as plain data that a keyframe can clone. It acts only through its [`Context`].
 ///
@@ -77,7 +77,8 @@ pub(super) struct Outline<'a> {
     pub producer: Option<&'a str>,
     /// The topics that it sends to.
     pub topics: Vec<&'a str>,
-    pub handles_records: bool,
+    /// For each record. `None` if it handles none.
+    pub processing_time: Option<Duration>,
     /// `Some` while it does nothing but send at a steady rate.
     pub stream: Option<Stream>,
 }

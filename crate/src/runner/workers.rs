@@ -27,7 +27,16 @@ pub(super) struct Task {
 struct Scheduled {
     task: Task,
     thread: usize,
+    starts_at: Instant,
     finishes_at: Instant,
+}
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Thread<'a> {
+    /// Unfinished. Only a pool that selects threads by key has a queue for each.
+    pub records: Vec<&'a ConsumerRecord>,
+    /// How much of the first record's time has passed.
+    pub percent: u8,
 }
 
 impl WorkerPool {
@@ -61,22 +70,26 @@ impl WorkerPool {
             (0..self.idle_at.len()).min_by_key(|thread| self.idle_at[*thread]).unwrap_or(0)
         };
         let Some(idle_at) = self.idle_at.get_mut(thread) else { return };
-        let finishes_at = now.max(*idle_at) + duration;
+        let starts_at = now.max(*idle_at);
+        let finishes_at = starts_at + duration;
         *idle_at = finishes_at;
         let index = self.tasks.partition_point(|task| task.finishes_at <= finishes_at);
-        self.tasks.insert(index, Scheduled { task, thread, finishes_at });
+        self.tasks.insert(index, Scheduled { task, thread, starts_at, finishes_at });
     }
 
     pub fn take_finished(&mut self, now: Instant) -> Option<Task> {
         (self.next_finish()? <= now).then(|| self.tasks.remove(0).task)
     }
 
-    pub fn records_by_thread(&self) -> Vec<Vec<&ConsumerRecord>> {
-        let mut threads = vec![Vec::new(); self.idle_at.len()];
-        for Scheduled { task, thread, .. } in &self.tasks {
-            if let Some(records) = threads.get_mut(*thread).filter(|records| self.by_key || records.is_empty()) {
-                records.push(&task.record);
+    pub fn threads(&self, now: Instant) -> Vec<Thread<'_>> {
+        let mut threads = vec![Thread::default(); self.idle_at.len()];
+        for Scheduled { task, thread, starts_at, finishes_at } in &self.tasks {
+            let Some(Thread { records, percent }) = threads.get_mut(*thread) else { continue };
+            if records.is_empty() {
+                let (passed, needed) = (now.max(*starts_at).since(*starts_at), finishes_at.since(*starts_at));
+                *percent = (passed.0.saturating_mul(100) / needed.0.max(1)).min(100) as u8;
             }
+            records.extend((self.by_key || records.is_empty()).then_some(&task.record));
         }
         threads
     }

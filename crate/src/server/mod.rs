@@ -99,6 +99,12 @@ impl<D: Disk> Server<D> {
         of_broker.into_iter().chain(of_controller).max_by_key(|image| image.end_offset)
     }
 
+    /// `None` if it is not running.
+    pub(crate) fn quorum(&self) -> Option<&crate::raft::Quorum> {
+        let Stage::Running(router) = &self.stage else { return None };
+        Some(&router.quorum)
+    }
+
     /// When this node, as the active controller, last received a heartbeat from an unfenced broker.
     pub(crate) fn last_heartbeat_of(&self, broker_id: i32) -> Option<Instant> {
         let Stage::Running(router) = &self.stage else { return None };

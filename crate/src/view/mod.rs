@@ -24,6 +24,7 @@ pub mod session;
 mod share_frames;
 mod snapshot;
 pub(crate) mod state;
+mod step_action;
 mod step_frame;
 mod story;
 mod storyboard;

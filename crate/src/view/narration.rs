@@ -4,6 +4,7 @@ use serde::Serialize;
 
 use super::observer::Observer;
 use super::state::servers;
+use super::step_action::{self, StepAction};
 use super::{Outcome, Snapshot, StepFrame, files, step_frame};
 use crate::experiment::writer::expression_text;
 use crate::experiment::{Anchor, FilesFocus, Fragment, NarrationStep, Prediction, Presentation, Tab, Text};
@@ -35,6 +36,9 @@ pub struct StepView {
     pub topics: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub question: Option<QuestionView>,
+    /// What it begins with.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) action: Option<StepAction>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -145,6 +149,7 @@ impl Narrator {
         let en = fill(&step.text.en, &observer, &self.presentation, "en", |text| text.en, &mut problems);
         let zh = fill(&step.text.zh, &observer, &self.presentation, "zh", |text| text.zh, &mut problems);
         let earlier_topics = self.steps.last().map(|step| &step.topics).filter(|_| step.topics.is_empty());
+        let first_event = self.steps.last().map_or(snapshot.history.first_event, |step| step.event + 1);
         self.steps.push(StepView {
             event: snapshot.ordinal.saturating_sub(1),
             us: snapshot.lab.elapsed().0,
@@ -154,6 +159,7 @@ impl Narrator {
             frame,
             topics: earlier_topics.unwrap_or(&step.topics).clone(),
             question: step.question.as_ref().map(|asked| question(asked, &self.presentation)),
+            action: step_action::of(snapshot, &self.presentation, first_event),
         });
         self.evaluated_at = None;
         let number = self.steps.len();

@@ -32,6 +32,12 @@ impl<'a> Snapshot<'a> {
         self.run.frame(id)
     }
 
+    /// A group's lag so far, twice a second, each with its instant.
+    pub(super) fn lag_samples(&self, group: &str) -> impl DoubleEndedIterator<Item = (i64, i64)> {
+        let samples = self.run.samples_before(self.ordinal);
+        samples.filter_map(move |sample| Some((sample.us, sample.lag.iter().find(|(id, _)| id == group)?.1)))
+    }
+
     /// An event that has happened, unless a live run has discarded it.
     pub fn event(&self, ordinal: u64) -> Option<&'a Event> {
         self.run.event(ordinal).filter(|_| ordinal < self.ordinal)

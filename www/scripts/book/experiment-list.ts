@@ -1,6 +1,8 @@
 // The book's list of experiments, and a page for each.
 import type { CompiledExperiment } from "../../pkg/steplog.js";
 import { escape } from "../../src/escape-html.js";
+import { catalogMessages } from "../../src/messages/catalog.js";
+import { learningOrder } from "../../src/site/curriculum.js";
 import type { Language } from "../../src/messages/language.js";
 import { type Experiments, findExperiment } from "../experiments.js";
 
@@ -16,15 +18,20 @@ interface Page {
 }
 
 /** The names of the lessons in learning order, and then of all other experiments. */
-export function listedExperiments({ groups, compiled }: Experiments): string[] {
-  return [...new Set([...groups.flatMap(({ lessons }) => lessons), ...compiled.keys()])];
+export function listedExperiments(experiments: Experiments): string[] {
+  return [...new Set([...learningOrder(experiments), ...experiments.compiled.keys()])];
 }
 
-/** The groups of lessons, numbered in learning order as on the landing page, then all other experiments. */
+/** The route and the groups of lessons, numbered in learning order as on the landing page, then all other experiments. */
 export function experimentList(experiments: Experiments, language: Language): { text: string; pages: Page[] } {
-  const lessons = experiments.groups.flatMap(({ lessons }) => lessons);
+  const { route, groups } = experiments;
+  const lessons = learningOrder(experiments);
   const others = listedExperiments(experiments).slice(lessons.length);
-  const sections = [...experiments.groups, { title: { en: "More experiments", zh: "更多实验" }, lessons: others }];
+  const sections = [
+    { title: { en: catalogMessages.en.route, zh: catalogMessages.zh.route }, lessons: route },
+    ...groups.map((group) => ({ ...group, lessons: group.lessons.filter((name) => !route.includes(name)) })),
+    { title: { en: "More experiments", zh: "更多实验" }, lessons: others },
+  ];
   const pages = [...lessons, ...others].map((name) => page(findExperiment(experiments, name), language));
   const item = (name: string): string => {
     const marker = lessons.includes(name) ? `${lessons.indexOf(name) + 1}.` : "-";

@@ -69,9 +69,8 @@ async function planOf({ player }: StepFigure, steps: Step[]): Promise<Planned[]>
     // The first frame is the one that a preview shows, so it is the first step's own scene.
     const phases = index > 0 ? player.phases() : [];
     plan.push(...phases.map((phase) => ({ destination, captioning, phase, ms: phase.ms })));
-    const remainingMs = readingMs(step) - phases.reduce((sum, { ms }) => sum + ms, 0);
     const endMs = index === steps.length - 1 ? READING_MS.end : 0;
-    plan.push({ destination, captioning, ms: Math.max(READING_MS.min, remainingMs) + endMs });
+    plan.push({ destination, captioning, ms: Math.max(READING_MS.min, readingMs(step)) + endMs });
   }
   return plan;
 }

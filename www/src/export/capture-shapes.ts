@@ -43,7 +43,9 @@ function strokeOf(style: CSSStyleDeclaration, prefix: string): Shape["stroke"] {
 }
 
 export function boxShapes(box: DOMRect, style: CSSStyleDeclaration): Shape[] {
-  const radii = CORNERS.map((corner) => px(style, `border-${corner}-radius`));
+  // An elliptical corner is drawn with its vertical radius.
+  const radiusOf = (value: string): number => parseFloat(value.split(" ").at(-1) ?? "") || 0;
+  const radii = CORNERS.map((corner) => radiusOf(style.getPropertyValue(`border-${corner}-radius`)));
   const [fill, outline] = [visible(style.backgroundColor), strokeOf(style, "outline")];
   const borders = SIDES.map((side) => strokeOf(style, `border-${side}`));
   const [top] = borders;

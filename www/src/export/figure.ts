@@ -6,6 +6,7 @@ import { customElement } from "../custom-element.js";
 import type { LessonInfo } from "../engine/index.js";
 import { elapsed } from "../format.js";
 import { counters } from "../lab/counters.js";
+import { doing } from "../lab/doing.js";
 import { DEFAULT_SPACE, labStyles, view } from "../lab/lab-template.js";
 import { nameMarker } from "../lab/names.js";
 import { markup } from "../lab/narration.js";
@@ -66,11 +67,13 @@ export class StepFigure extends LitElement {
         color: var(--_soft);
         font-size: 13px;
       }
+      .caption {
+        border: 0;
+      }
       .narration {
         justify-content: start;
         min-height: 0;
         padding-top: 10px;
-        border: 0;
         font-size: 16px;
       }
       .number {
@@ -98,7 +101,8 @@ export class StepFigure extends LitElement {
       .flow > * {
         position: static;
       }
-      .more {
+      .more,
+      .cue {
         display: none;
       }
       .counters {
@@ -116,22 +120,27 @@ export class StepFigure extends LitElement {
     const { player, language } = this;
     const { hasTitle, step, number } = this.#captioning;
     const { lesson, shots } = player.run.state;
-    const { scene, us } = player.drawing(this.#space);
+    const { scene, us, keys } = player.drawing(this.#space);
     const names = player.view === "cluster" ? nameMarker(shots?.at(-1)?.scene ?? scene, lesson) : undefined;
     const question = step?.question;
     return html`<section class="lab" lang=${language}>
       ${hasTitle ? heading(lesson, language) : nothing}
       ${
         step
-          ? html`<div class="narration">
-              <p>${number ? html`<span class="number">${number}</span>` : nothing} ${markup(step.text, names)}</p>
-              ${question ? html`<div class="question"><p>${markup(question.text)} ${question.choices.join(" / ")}</p></div>` : nothing}
+          ? html`<div class="caption">
+              <div class="narration">
+                <div class=${player.playback.phase ? "pending" : ""}>
+                  <p>${number ? html`<span class="number">${number}</span>` : nothing} ${markup(step.text, names)}</p>
+                  ${question ? html`<div class="question"><p>${markup(question.text)} ${question.choices.join(" / ")}</p></div>` : nothing}
+                </div>
+              </div>
+              ${doing(player, language)}
             </div>`
           : nothing
       }
       <div class="stage">
         <div class="view">${view(player.view, player, { language, space: this.#space })}</div>
-        ${traffic(player.playback.phase, lesson, language)}
+        ${traffic(player.playback.phase, lesson.cells, keys)}
       </div>
       ${counters(scene, language, html`<time>${elapsed(us)}</time>`)}
     </section>`;

@@ -3,7 +3,7 @@
 import { html, nothing, type TemplateResult } from "lit";
 
 import { clientLabels, type LabelOf } from "../client-labels.js";
-import type { BranchInfo, LessonInfo, Target, UserAction } from "../engine/index.js";
+import type { BranchInfo, KnobInfo, LessonInfo, Target, UserAction } from "../engine/index.js";
 import { clusterMessages } from "../messages/cluster.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
@@ -38,13 +38,28 @@ export function actionText(action: UserAction, labelOf: LabelOf, language: Langu
   }
 }
 
+export function choiceText({ name, label, values }: KnobInfo, value: string, language: Language): string {
+  const chosen = values.find((candidate) => candidate.value === value)?.label?.[language] ?? value;
+  return label ? labMessages[language].choice(label[language], chosen) : `${name}=${chosen}`;
+}
+
+/** The knob value to try next: one that the lesson suggests, or else the first knob's next. None is offered twice. */
+export function suggestion({ lesson: { knobs }, branches }: RunState): { knob: KnobInfo; value: string } | undefined {
+  const suggested = knobs.flatMap((knob) => (knob.suggested === undefined ? [] : { knob, value: knob.suggested }));
+  const others = knobs.slice(0, 1).flatMap((knob) => {
+    const next = knob.values.findIndex(({ value }) => value === knob.default) + 1;
+    return { knob, value: knob.values[next % knob.values.length]?.value ?? knob.default };
+  });
+  const isNew = ({ knob, value }: (typeof others)[number]): boolean =>
+    branches.every((branch) => branch.knobs[knob.name] !== value);
+  return (suggested.length > 0 ? suggested : others).find(isNew);
+}
+
 /** A branch's knob values and actions, without those that `other` shares. */
 function describe(branch: BranchInfo, lesson: LessonInfo, language: Language, other?: BranchInfo): string {
-  const knobs = lesson.knobs.flatMap(({ name, label, values }) => {
-    const value = branch.knobs[name];
-    if (value === other?.knobs[name]) return [];
-    const chosen = values.find((candidate) => candidate.value === value)?.label?.[language] ?? value;
-    return label ? labMessages[language].choice(label[language], chosen ?? "") : `${name}=${chosen}`;
+  const knobs = lesson.knobs.flatMap((knob) => {
+    const value = branch.knobs[knob.name];
+    return value === undefined || value === other?.knobs[knob.name] ? [] : choiceText(knob, value, language);
   });
   const labelOf = clientLabels(lesson.clients, language);
   const shared = other?.actions.map((action) => actionText(action, labelOf, language)) ?? [];
@@ -67,10 +82,11 @@ export function undoChanges(state: RunState): (event: Event) => void {
   return raises({ do: "switch", branch: unchangedBranch(state) });
 }
 
-/** Compares with the branch `baseline`, or else with the previous one. */
+/** Compares with the branch `baseline`, or else with the previous one. A lesson shows the results at its end. */
 export function beforeAndAfter(
   { branches, lesson }: RunState,
   baseline: number | undefined,
+  showsResults: boolean,
   language: Language,
 ): TemplateResult | typeof nothing {
   const text = labMessages[language];
@@ -79,10 +95,12 @@ export function beforeAndAfter(
   const after = branches.find(({ current }) => current);
   if (!before || !after) return nothing;
   const old = before.outcome && after.outcome ? countersOf(before.outcome, language, after.outcome) : [];
-  const compared = (after.outcome ? countersOf(after.outcome, language, before.outcome) : []).flatMap((counter) => {
-    const was = old.find(({ label }) => label === counter.label)?.value;
-    return was === undefined ? [] : [{ ...counter, was }];
-  });
+  const compared = (after.outcome && showsResults ? countersOf(after.outcome, language, before.outcome) : []).flatMap(
+    (counter) => {
+      const was = old.find(({ label }) => label === counter.label)?.value;
+      return was === undefined ? [] : [{ ...counter, was }];
+    },
+  );
   const changes = compared.filter(({ was, value }) => was !== value);
   const [from, to] = [describe(before, lesson, language, after), describe(after, lesson, language, before)];
   return html`<p class="comparison">

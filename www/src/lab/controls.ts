@@ -3,18 +3,20 @@
 import { html, nothing, type TemplateResult } from "lit";
 import { live } from "lit/directives/live.js";
 
+import { fixSpacing } from "../client-labels.js";
 import { landingPage } from "../engine/assets.js";
 import type { KnobInfo, LessonInfo, StepKind } from "../engine/index.js";
 import { elapsed } from "../format.js";
 import { labMessages, type LabMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
-import { undoChanges } from "./branches.js";
-import { command, opens, raises } from "./commands.js";
+import { choiceText, suggestion, undoChanges } from "./branches.js";
+import { command, opens, raises, type Command } from "./commands.js";
 import { icon } from "./icons.js";
 import { selectNeighbour } from "./keyboard.js";
 import { beatAt } from "./playback.js";
 import type { Player } from "./player.js";
 import type { RunState } from "./run-state.js";
+import { actionOf } from "./step-action.js";
 
 export function tabs<View extends string>(
   views: View[],
@@ -72,16 +74,24 @@ export function knobs(state: RunState, language: Language): TemplateResult {
   </div>`;
 }
 
-export function transport(player: Player, text: LabMessages): TemplateResult {
-  const { playback } = player;
+export function transport(player: Player, language: Language): TemplateResult {
+  const text = labMessages[language];
+  const { playback, isAtStart, isAtEnd } = player;
   const { step, lesson, position } = player.run.state;
-  const atStart = step === undefined ? position.us <= 0 && !player.run.session?.latestMarks().length : step === 0;
-  const atEnd = step === undefined ? position.atEnd : step === lesson.stepCount - 1 && !playback.phase;
-  return html`<div class="transport">
-    <button aria-disabled=${atStart} @click=${raises({ do: "move", direction: -1 })}>${text.back}</button>
-    <button class="next ${atEnd ? "" : "primary"}" @click=${atEnd ? restart : raises({ do: "move", direction: 1 })}>
-      ${atEnd ? text.restart : text.next}
+  const hasEarlier =
+    step === undefined
+      ? position.us > 0 || Boolean(player.run.session?.latestMarks().length)
+      : step > 0 || (!isAtStart && player.hasLeadIn);
+  const forward = actionOf(player.nextStep, lesson, language)?.label ?? (isAtStart ? text.start : text.next);
+  return html`<div class="transport ${step === undefined ? "" : "steps"}">
+    <button aria-disabled=${!hasEarlier} @click=${raises({ do: "move", direction: -1 })}>${text.back}</button>
+    <button
+      class="next ${isAtEnd ? "" : "primary"}"
+      @click=${isAtEnd ? onFirstClick({ do: "first" }) : raises({ do: "move", direction: 1 })}
+    >
+      ${isAtEnd ? text.restart : forward}
     </button>
+    ${isAtEnd && step !== undefined ? onward(player.run.state, language) : nothing}
     <button
       class="square"
       aria-label=${playback.playing ? text.pause : text.play}
@@ -89,14 +99,25 @@ export function transport(player: Player, text: LabMessages): TemplateResult {
     >
       ${icon(playback.playing ? "pause" : "play")}
     </button>
-    ${step === undefined ? scrubber(player, text) : stepper(step, lesson.stepCount, text)}
-    <time>${elapsed(playback.phase?.shot.us ?? position.us)}</time>
+    ${step === undefined ? scrubber(player, text) : stepper(isAtStart ? -1 : step, lesson.stepCount, text)}
+    <time>${elapsed(player.earlierShot?.us ?? position.us)}</time>
   </div>`;
 }
 
-/** Restart takes the place of Next, so a burst of clicks must stop at the end. */
-function restart(event: MouseEvent): void {
-  if (event.detail <= 1) raises({ do: "first" })(event);
+/** The knob to try, or else what the host page offers next. */
+function onward(state: RunState, language: Language): TemplateResult {
+  const { knob, value = "" } = suggestion(state) ?? {};
+  if (!knob) return html`<slot name="next"></slot>`;
+  const label = fixSpacing(labMessages[language].tryKnob(choiceText(knob, value, language)));
+  const action = { kind: "knob", name: knob.name, value } as const;
+  return html`<button class="primary onward" title=${label} @click=${onFirstClick({ do: "apply", action })}>
+    ${label}
+  </button>`;
+}
+
+/** These buttons take the place of Next, so a burst of clicks must stop at the end. */
+function onFirstClick(detail: Command): (event: MouseEvent) => void {
+  return (event) => event.detail <= 1 && raises(detail)(event);
 }
 
 function stepper(current: number, count: number, text: LabMessages): TemplateResult {

@@ -1,6 +1,7 @@
 // Fits a scene into the room, and keeps it until the scene or the room changes.
 
 import type { Around, LessonInfo, Scene, Shot } from "../engine/index.js";
+import { withKeysOf } from "../views/cluster/keys.js";
 import { consumes } from "../views/cluster/labels.js";
 import { chipsPerList, layoutOf, longestLabel, type Layout, type Space } from "../views/cluster/layout.js";
 import { narrow, type Width } from "./narrow.js";
@@ -14,11 +15,13 @@ export interface Drawing {
   layout: Layout;
   /** The scene's instant. */
   us: number;
+  keys: string[];
 }
 
 export class Drawer {
   readonly #mayTileFollowers: boolean;
   #around: Around | undefined;
+  #keys: string[] = [];
   #labelColumns = 1;
   #columns = FIRST_COLUMNS;
   #withoutCells = false;
@@ -79,6 +82,11 @@ export class Drawer {
     this.#labelColumns = Math.max(this.#labelColumns, longestLabel(scene, lesson.cells));
     const layout = layoutOf(scene, lesson, space, this.#labelColumns, this.#mayTileFollowers);
     [this.#columns, this.#withoutCells] = [layout.columns, layout.tiles];
-    return { layout, scene: JSON.stringify(width()) === JSON.stringify(first) ? scene : sceneOf(width()) };
+    this.#keys = withKeysOf(scene, lesson.cells, this.#keys);
+    return {
+      layout,
+      keys: this.#keys,
+      scene: JSON.stringify(width()) === JSON.stringify(first) ? scene : sceneOf(width()),
+    };
   }
 }

@@ -10,6 +10,10 @@ const PATHS = {
   more: "M3 8h.6M7.7 8h.6M12.4 8h.6",
   play: "M5 3v10l8-5z",
   pause: "M5.5 3.5v9M10.5 3.5v9",
+  producer: "M14 2L2 7l4.5 2.5L9 14zM14 2L6.5 9.5",
+  broker: "M2 2.5h12v4.5H2zM2 9h12v4.5H2zM4.5 4.75h.1M4.5 11.25h.1",
+  consumer: "M2 9v4.5h12V9M8 2v8M5 7l3 3 3-3",
+  database: "M3 4c0-2.6 10-2.6 10 0s-10 2.6-10 0v8c0 2.6 10 2.6 10 0V4M3 8c0 2.6 10 2.6 10 0",
 };
 
 export function icon(name: keyof typeof PATHS): TemplateResult {

@@ -7,16 +7,17 @@ import type { Language } from "../messages/language.js";
 import { raises } from "./commands.js";
 import { icon } from "./icons.js";
 
-/** `heading` has an element whose id is `title`. */
+/** `heading` has an element whose id is `title`. A plain lab hides all controls but the transport. */
 export function labFrame(
   heading: TemplateResult,
   body: TemplateResult,
   language: Language,
   fullScreen = false,
+  isPlain = false,
 ): TemplateResult {
   const text = labMessages[language];
   return html`<section
-    class="lab ${fullScreen ? "full-screen" : ""}"
+    class="lab ${fullScreen ? "full-screen" : ""} ${isPlain ? "plain-lab" : ""}"
     lang=${language}
     aria-labelledby="title"
     tabindex="-1"

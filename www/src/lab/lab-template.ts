@@ -24,6 +24,7 @@ import { frameStyles } from "./lab.css.js";
 import { narration, stepList } from "./narration.js";
 import type { Player } from "./player.js";
 import { printStyles } from "./print.css.js";
+import { actionOf } from "./step-action.js";
 
 export const labStyles = [
   tokens,
@@ -50,6 +51,8 @@ export interface Surroundings {
   engineStatus?: unknown;
   /** The id of the frame whose details are open. */
   frame?: number;
+  /** A record's details get a pane beside the picture. */
+  hasRecordOpen?: boolean;
   popover?: unknown;
   /** Replaces the Sequence tab's element in a picture without script. */
   staticSequence?: TemplateResult | undefined;
@@ -59,7 +62,7 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
   const { language, space, fullScreen, split, notice, popover } = surroundings;
   const text = labMessages[language];
   const { state } = player.run;
-  const { scene } = player.drawing(space);
+  const { scene, keys } = player.drawing(space);
   const views = split ? player.tabs.slice(1) : player.tabs;
   const selected = views.includes(player.view) ? player.view : (views[0] ?? "cluster");
   // The cluster stands in for a view that waits for the engine.
@@ -68,18 +71,21 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
     ${tabs(views, selected, text, (view) => raises({ do: "view", view }))}`;
   const body = html`
     ${knobs(state, language)} ${notice ? html`<p class="notice" role="status">${notice}</p>` : nothing}
-    ${player.step?.question ? nothing : beforeAndAfter(state, player.branchBeforeLink, language)}
+    ${beforeAndAfter(state, player.branchBeforeLink, player.isAtEnd || !player.step, language)}
     <div class="stage">
       ${split ? html`<div class="view">${view("cluster", player, surroundings)}</div>` : nothing}
       <div class="view" id="view" role="tabpanel" aria-label=${text.tabs[selected]}>
         ${split && shown === "cluster" ? nothing : view(shown, player, surroundings)}
       </div>
-      ${traffic(player.playback.phase, state.lesson, language)} ${surroundings.engineStatus ?? nothing}
+      ${traffic(player.playback.phase, state.lesson.cells, keys)} ${surroundings.engineStatus ?? nothing}
+      ${surroundings.hasRecordOpen ? html`<div class="pane"></div>` : nothing}
     </div>
     ${counters(scene, language)} ${narration(player, scene, language, split || shown === "cluster")}
-    ${transport(player, text)} ${footer(player, language)} ${stepList(state.timeline, language)} ${popover ?? nothing}
+    ${transport(player, language)} ${footer(player, language)} ${stepList(state.timeline, language)}
+    ${popover ?? nothing}
   `;
-  return labFrame(heading, body, language, fullScreen);
+  const isPlain = state.step !== undefined && !state.lesson.details.includes("controls") && !player.hasExplored;
+  return labFrame(heading, body, language, fullScreen, isPlain);
 }
 
 export function view(
@@ -92,8 +98,11 @@ export function view(
   const drawing = player.drawing(space);
   const labelOf = clientLabels(lesson.clients, language);
   switch (tab) {
-    case "cluster":
-      return clusterView({ ...drawing, cells: lesson.cells, text: clusterMessages[language], labelOf });
+    case "cluster": {
+      const { cells, details } = lesson;
+      const action = player.playback.playing ? undefined : actionOf(player.nextStep, lesson, language);
+      return clusterView({ ...drawing, cells, details, action, text: clusterMessages[language], labelOf });
+    }
     case "output": {
       const previousUs = step === undefined ? position.us - 1 : (timeline.steps[step - 1]?.us ?? Infinity);
       return outputView(drawing.scene, previousUs, labMessages[language], labelOf);
@@ -119,7 +128,7 @@ export function view(
         .session=${session}
         .lesson=${lesson}
         .position=${position}
-        .earlierEvent=${player.playback.phase?.shot.event}
+        .earlierEvent=${player.earlierShot?.event}
         .step=${player.step}
       ></step-files>`;
     case "code":

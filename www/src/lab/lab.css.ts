@@ -269,14 +269,31 @@ export const frameStyles = css`
     color: var(--_soft);
   }
 
+  .caption {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    border-top: 1px solid var(--_line);
+  }
+  .caption > * {
+    grid-area: 1 / 1;
+  }
+  .narration > div {
+    display: grid;
+    gap: 4px;
+  }
+  .narration .pending,
+  .plain-lab :is(.tabs, .expand, .knobs > *, .footer > *, .more) {
+    visibility: hidden;
+  }
+  .plain-lab .knobs {
+    background: none;
+  }
   .narration {
     display: flex;
     flex-direction: column;
     justify-content: center;
-    gap: 4px;
-    min-height: 86px;
+    min-height: 85px;
     padding: 7px 14px;
-    border-top: 1px solid var(--_line);
     font-size: 15px;
     line-height: 1.42;
   }
@@ -367,6 +384,26 @@ export const frameStyles = css`
   .transport > .next {
     min-width: 76px;
   }
+  /* The steps stay in place while its words change. */
+  .steps > .next.primary {
+    min-width: 150px;
+  }
+  .transport > .onward {
+    min-width: 0;
+    overflow: hidden;
+    text-overflow: ellipsis;
+  }
+  ::slotted([slot="next"]) {
+    padding: 0 12px;
+    border-radius: 7px;
+    background: var(--_accent);
+    color: var(--_on-accent) !important;
+    font-weight: 600;
+    line-height: 32px;
+    text-decoration: none !important;
+    text-align: center;
+    white-space: nowrap;
+  }
   .transport > .square {
     padding-inline: 8px;
   }
@@ -389,6 +426,9 @@ export const frameStyles = css`
     min-width: 0;
     margin: 0 6px 0 12px;
     padding: 0;
+  }
+  .stepper {
+    min-width: min-content;
   }
   .stepper li {
     display: flex;
@@ -475,6 +515,27 @@ export const frameStyles = css`
   }
   .popover:is(.frame, .batch, .checks) {
     width: min(600px, 100% - 16px);
+  }
+  .popover.record {
+    border-radius: 0;
+    border-color: var(--_line);
+    box-shadow: none;
+    cursor: auto;
+  }
+  /* The pane for a record's details. In a narrow lab it takes the place of the caption. */
+  .view ~ .pane:empty {
+    flex: 0 0 300px;
+  }
+  @container lab (max-width: 869px) {
+    .lab > .stage:has(> .pane:empty) {
+      flex-direction: column;
+    }
+    .view ~ .pane:empty {
+      flex-basis: 42%;
+    }
+    .stage:has(> .pane:empty) ~ :is(.caption, .counters) {
+      display: none;
+    }
   }
   .popover .content {
     flex: 1;
@@ -613,8 +674,18 @@ export const frameStyles = css`
     .transport > .next {
       min-width: 64px;
     }
+    .transport.steps {
+      flex-wrap: wrap;
+      padding-top: 3px;
+    }
+    .steps > .primary,
+    ::slotted([slot="next"]) {
+      flex: 1 1 0;
+    }
     .stepper {
-      margin-inline: 4px 0;
+      order: -1;
+      flex-basis: 100%;
+      margin: 0;
     }
     .transport time,
     .speed {

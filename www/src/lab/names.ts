@@ -2,13 +2,12 @@
 
 import { html, type TemplateResult } from "lit";
 
-import type { CellText, ClientView, LessonInfo, RecordView, Scene } from "../engine/index.js";
+import type { CellText, ClientView, LessonInfo, Scene } from "../engine/index.js";
 import { escapeRegExp } from "../escape-regexp.js";
 import type { BoundaryKind } from "../views/cluster/boundaries.js";
 import { nodeTone } from "../views/cluster/brokers.js";
 import { memberTone, troubleOf, type Tone } from "../views/cluster/card.js";
-import { listsOf } from "../views/cluster/clients.js";
-import { isMarker, partitionName, recordLabel } from "../views/cluster/labels.js";
+import { isMarker, partitionName, recordLabel, recordsOf } from "../views/cluster/labels.js";
 import { shape, shapesIn } from "../views/cluster/shapes.js";
 
 interface Name {
@@ -21,6 +20,7 @@ interface Name {
 const MARK_TONES: Partial<Record<string, Tone>> = {
   lost: "bad",
   skipped: "bad",
+  missed: "bad",
   duplicate: "warn",
   written: "warn",
   open: "warn",
@@ -117,14 +117,9 @@ function clientNames(scene: Scene, lesson: LessonInfo): Name[] {
   ];
 }
 
-function recordNames({ partitions, clients }: Scene, cells: CellText): Name[] {
-  const items = clients.flatMap(listsOf).flatMap(([, { items }]) => items);
-  const records: RecordView[] = [
-    ...partitions.flatMap(({ replicas }) => replicas.flatMap((replica) => replica.cells.flatMap((cell) => cell ?? []))),
-    ...items.flatMap((item) => ("record" in item ? item.record : [])),
-  ];
+function recordNames(scene: Scene, cells: CellText): Name[] {
   const names = new Map<string, Name>();
-  for (const record of records.filter((record) => !isMarker(record))) {
+  for (const record of recordsOf(scene).filter((record) => !isMarker(record))) {
     // A number in a caption is as likely to be a count or an offset.
     const labels = cells === "both" ? [record.key, record.value] : [recordLabel(record, cells)];
     for (const label of labels.flatMap((label) => (label && !/^[\d\s]*$|^null$/.test(label) ? label : []))) {

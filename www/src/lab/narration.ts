@@ -1,18 +1,19 @@
 // The text below the picture: a lesson's step with its question, or a caption made from the latest event.
 
 import { html, nothing, type TemplateResult } from "lit";
+import { keyed } from "lit/directives/keyed.js";
 
-import { captions, type RecordView, type Scene, type StepView, type TimelineInfo } from "../engine/index.js";
+import { captions, type Scene, type StepView, type TimelineInfo } from "../engine/index.js";
 import { renderMarkup } from "../markup.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
-import { listsOf } from "../views/cluster/clients.js";
-import { shortLabel } from "../views/cluster/labels.js";
+import { recordsOf, shortLabel } from "../views/cluster/labels.js";
 import { shares } from "../views/cluster/load-shares.js";
 import { stepFields } from "../views/sequence/step-fields.js";
 import { undoChanges } from "./branches.js";
 import { opens, raises } from "./commands.js";
 import { valueText } from "./counters.js";
+import { doing } from "./doing.js";
 import { nameMarker } from "./names.js";
 import type { Player } from "./player.js";
 import { areRecorded } from "./recorded.js";
@@ -35,9 +36,17 @@ export function narration(player: Player, scene: Scene, language: Language, name
   const { step, playback } = player;
   const { shots, lesson } = player.run.state;
   const stepScene = namesShapes ? shots?.at(-1)?.scene : undefined;
-  const text = step && markup(step.text[language], stepScene && nameMarker(stepScene, lesson));
-  return html`<div class="narration" aria-live=${playback.playing && !step ? "off" : "polite"}>
-    ${step && text ? stepText(text, step, player, scene, language) : eventText(player, scene, language)}
+  const marked = (text: string): Parts => markup(text, stepScene && nameMarker(stepScene, lesson));
+  let content: TemplateResult;
+  if (player.isAtStart) content = html`<p class="about">${marked(lesson.about[language])}</p>`;
+  else if (step) content = stepText(marked(step.text[language]), step, player, scene, language);
+  else content = eventText(player, scene, language);
+  // The caption keeps its room while it is hidden, so that the picture does not move when it appears.
+  return html`<div class="caption">
+    <div class="narration" aria-live=${playback.playing && !step ? "off" : "polite"}>
+      ${keyed(playback.phase === undefined, html`<div class=${playback.phase ? "pending" : ""}>${content}</div>`)}
+    </div>
+    ${doing(player, language)}
   </div>`;
 }
 
@@ -93,12 +102,8 @@ function whyLink({ run }: Player, scene: Scene, language: Language): TemplateRes
   const ofShareGroup = shares?.whyLink(scene, run.state.lesson.cells, language);
   if (ofShareGroup) return ofShareGroup;
   const { why } = labMessages[language];
-  const items = scene.clients.flatMap(listsOf).flatMap(([, list]) => list.items);
-  const records: RecordView[] = [
-    ...items.flatMap((item) => ("record" in item ? item.record : [])),
-    ...scene.partitions.flatMap(({ replicas }) => replicas.flatMap(({ cells }) => cells.flatMap((cell) => cell ?? []))),
-  ];
-  for (const anomaly of ["lost", "skipped", "duplicate", "reordered"] as const) {
+  const records = recordsOf(scene);
+  for (const anomaly of ["lost", "skipped", "missed", "duplicate", "reordered"] as const) {
     const record = records.find(({ mark }) => mark === anomaly);
     if (record)
       return html`<button class="link" @click=${opens({ show: "record", record })}>

@@ -44,7 +44,9 @@ function narrowPartition({ narrower, ...partition }: PartitionView, width: numbe
       const markAt = (index: number): RecordMark | undefined =>
         replica.cells[index]?.mark ?? replica.gapMarks[index] ?? undefined;
       const gapMark = (group: typeof indexed): RecordMark | undefined => {
-        const held = group.filter(({ from, to }) => from < replica.logEnd && to > replica.logStart);
+        const held = group.filter(
+          ({ from, to, index }) => markAt(index) ?? (from < replica.logEnd && to > replica.logStart),
+        );
         return sharedMark(held.map(({ index }) => markAt(index)));
       };
       const isCell = ([first, ...others]: (typeof columns)[number]): boolean =>

@@ -5,8 +5,22 @@ import { computePosition, flip, offset, shift, size } from "@floating-ui/dom";
 const MARGIN = 8;
 const HEIGHT_MAX = 440;
 
+/** Lays an element over a pane of the lab. */
+export function dock(element: HTMLElement, pane: Element, lab: Element): void {
+  const [{ x, y, width, height }, origin] = [pane.getBoundingClientRect(), lab.getBoundingClientRect()];
+  const box = {
+    left: x - origin.x - lab.clientLeft,
+    top: y - origin.y - lab.clientTop,
+    width,
+    height,
+    maxHeight: height,
+  };
+  for (const [name, px] of Object.entries(box)) Object.assign(element.style, { [name]: `${px}px` });
+}
+
 /** Puts an element above or below `anchor`, which is relative to the lab, and keeps it in the visible part of the lab. */
 export async function place(element: HTMLElement, anchor: DOMRect, lab: Element): Promise<void> {
+  Object.assign(element.style, { width: "", height: "" });
   const origin = lab.getBoundingClientRect();
   const bounds = new DOMRect(anchor.x + origin.x, anchor.y + origin.y, anchor.width, anchor.height);
   const inside = { boundary: lab, padding: MARGIN } as const;

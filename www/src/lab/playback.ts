@@ -6,8 +6,8 @@ import type { Phase } from "./step-animation.js";
 import type { StoredRun } from "./stored-run.js";
 
 const SPEEDS = [1, 4, 0.25];
-/** Counted from the start of a step's animation. At least `min` remains after it. */
-const READING_MS = { base: 1500, perCharacter: 30, min: 2500 };
+/** After a step's animation. A replay only passes by the steps that the reader has seen. */
+const READING_MS = { base: 1000, perCharacter: 30, inReplay: 1500 };
 /** A run plays in about this time, but never slower than the minimum rate. */
 const RUN_SECONDS = 30;
 const BEATS_PER_SECOND_MIN = 4;
@@ -22,6 +22,8 @@ interface Played {
 
 export class Playback {
   speed = 1;
+  /** The step at which the current replay stops. */
+  replayEnd: number | undefined;
   readonly #played: Played;
   readonly #changed: () => void;
   #playing: AbortController | undefined;
@@ -51,7 +53,7 @@ export class Playback {
   /** The picture stays as it is. */
   pause(): void {
     this.#playing?.abort();
-    this.#playing = undefined;
+    this.#playing = this.replayEnd = undefined;
   }
 
   /** The picture moves to the end of the step. */
@@ -65,10 +67,12 @@ export class Playback {
     this.#phases = phase ? [phase] : [];
   }
 
-  playStep(step: number): void {
+  /** Plays the steps from `first` to `last`. */
+  replay(first: number, last: number): void {
     void this.#play(async (signal) => {
-      await this.#enter(step, signal);
-      await this.#animate(signal);
+      this.replayEnd = last;
+      await this.#enter(first, signal);
+      await this.#continue(first, last, signal, () => READING_MS.inReplay);
     });
   }
 
@@ -79,20 +83,26 @@ export class Playback {
       const hasEnded = !this.phase && current === lesson.stepCount - 1;
       if (hasEnded) await this.#enter(0, signal);
       else if (!this.phase) this.#begin();
-      for (let step = hasEnded ? 0 : current; !signal.aborted;) {
+      await this.#continue(hasEnded ? 0 : current, lesson.stepCount - 1, signal, (step) => {
         const { text, question } = this.#played.run.state.timeline.steps[step] ?? {};
-        const characters = (text?.en.length ?? 0) + (question?.text.en.length ?? 0);
-        const animationMs = this.#phases.reduce((sum, { ms }) => sum + ms, 0);
-        await this.#animate(signal);
-        if (++step >= lesson.stepCount) return;
-        let remainingMs = Math.max(
-          READING_MS.min,
-          READING_MS.base + characters * READING_MS.perCharacter - animationMs,
-        );
-        while (remainingMs > 0 && !signal.aborted) remainingMs -= await this.#nextFrame();
-        if (!signal.aborted) await this.#enter(step, signal);
-      }
+        return READING_MS.base + ((text?.en.length ?? 0) + (question?.text.en.length ?? 0)) * READING_MS.perCharacter;
+      });
     });
+  }
+
+  /** `first` has been entered. */
+  async #continue(
+    first: number,
+    last: number,
+    signal: AbortSignal,
+    readingMs: (step: number) => number,
+  ): Promise<void> {
+    for (let step = first; !signal.aborted;) {
+      await this.#animate(signal);
+      if (step >= last) return;
+      for (let ms = readingMs(step); ms > 0 && !signal.aborted;) ms -= await this.#nextFrame();
+      if (!signal.aborted) await this.#enter(++step, signal);
+    }
   }
 
   /** `beats` gives the instants at which something is drawn. */
@@ -145,7 +155,7 @@ export class Playback {
     const playing = (this.#playing = new AbortController());
     await loop(playing.signal);
     if (this.#playing !== playing) return;
-    this.#playing = undefined;
+    this.#playing = this.replayEnd = undefined;
     this.#changed();
   }
 }

@@ -1,6 +1,6 @@
 // What a reader has chosen in an open lab, and what each command does. It touches no DOM, so it also runs at build time.
 
-import type { LessonInfo, Scene, StepKind, StepView, Tab, TimelineInfo } from "../engine/index.js";
+import type { LessonInfo, Scene, Shot, StepKind, StepView, Tab, TimelineInfo } from "../engine/index.js";
 import { application } from "../views/cluster/excerpt.js";
 import type { Space } from "../views/cluster/layout.js";
 import type { Command } from "./commands.js";
@@ -13,6 +13,9 @@ import type { StoredRun } from "./stored-run.js";
 
 /** These are drawn from a scene. The others read the session. */
 const SCENE_VIEWS: readonly Tab[] = ["cluster", "output", "chart"];
+
+/** Steps that are closer in time are the same moment of two runs. */
+const SAME_STEP_US = 50_000;
 
 export const isSceneView = (view: Tab): boolean => SCENE_VIEWS.includes(view);
 
@@ -33,6 +36,9 @@ export class Player {
   shownProgram: string | undefined;
   /** The topics that are drawn where no step names any. Empty means all. */
   topics: string[] = [];
+  /** Whether the first step waits for the reader to play it. */
+  holdsFirstStep = false;
+  #hasExplored = false;
   readonly #drawer = new Drawer();
   readonly #animatedView: () => Tab | undefined;
   #program: { lesson: LessonInfo; client: string; lines: string[] } | undefined;
@@ -49,6 +55,38 @@ export class Player {
   get step(): StepView | undefined {
     const { timeline, step } = this.run.state;
     return step === undefined ? undefined : timeline.steps[step];
+  }
+
+  /** Whether the view changes on the way to the current step. */
+  get hasLeadIn(): boolean {
+    return shotsFor(this.view, this.run.state.shots ?? []).length > 1;
+  }
+
+  /** Whether the scene before the first step is shown. */
+  get isAtStart(): boolean {
+    return this.holdsFirstStep && this.run.state.step === 0 && this.hasLeadIn;
+  }
+
+  /** The scene on the way to the step, until the step's own is shown. */
+  get earlierShot(): Shot | undefined {
+    return this.playback.phase?.shot ?? (this.isAtStart ? this.run.state.shots?.[0] : undefined);
+  }
+
+  /** The step that the main button plays. */
+  get nextStep(): StepView | undefined {
+    const { timeline, step } = this.run.state;
+    if (step === undefined || this.playback.phase) return undefined;
+    return timeline.steps[this.isAtStart ? 0 : step + 1];
+  }
+
+  get isAtEnd(): boolean {
+    const { step, lesson, position } = this.run.state;
+    return step === undefined ? position.atEnd : step === lesson.stepCount - 1 && !this.earlierShot;
+  }
+
+  /** Whether the reader has reached the end, or has changed the view or the run. */
+  get hasExplored(): boolean {
+    return (this.#hasExplored ||= this.isAtEnd || this.chosenView !== undefined || this.run.state.branches.length > 1);
   }
 
   get tabs(): Tab[] {
@@ -87,7 +125,7 @@ export class Player {
   #draw(space: Space): Drawing {
     const { run } = this;
     const { lesson, timeline, position, shots = [] } = run.state;
-    const shot = this.playback.phase?.shot ?? shots.at(-1);
+    const shot = this.earlierShot ?? shots.at(-1);
     if (shot && !this.#drawer.hasOpenGap) return this.#drawer.drawShot(shot, shots, lesson, space);
     if (!run.session) throw new Error("a stored run is always at a step");
     const reached = this.step ?? timeline.steps.findLast(({ event }) => event <= position.event);
@@ -143,8 +181,10 @@ export class Player {
         return this.#drawer.openGap(command);
       default: {
         const skips = command.do === "move" && command.direction > 0 && this.playback.phase !== undefined;
+        const { replayEnd } = this.playback;
         this.playback.stop();
         this.#drawer.closeGap();
+        if (command.do === "apply" && replayEnd !== undefined) await this.run.go({ step: replayEnd });
         if (!skips) await this.#navigate(command);
       }
     }
@@ -152,6 +192,7 @@ export class Player {
 
   #playOrPause(): void {
     this.#drawer.closeGap();
+    this.holdsFirstStep = false;
     if (this.playback.playing) this.playback.pause();
     else if (this.step) this.playback.playSteps();
     else this.playback.playEvents(() => this.beats);
@@ -161,13 +202,17 @@ export class Player {
     const { run } = this;
     const { step, lesson, timeline, position } = run.state;
     const inEvents = step === undefined && lesson.stepCount > 0;
+    const { isAtStart } = this;
+    if (command.do !== "apply" && command.do !== "switch") this.holdsFirstStep = command.do === "first";
     switch (command.do) {
-      case "move":
+      case "move": {
         if (step === undefined) return run.session && run.stepBy(this.stepBy, command.direction, this.fold);
-        if (command.direction < 0 || step + 1 >= lesson.stepCount)
-          return this.#goToStep(Math.max(0, step + command.direction));
-        this.#followViewOf(step + 1);
-        return this.playback.playStep(step + 1);
+        const next = isAtStart && command.direction > 0 ? 0 : step + command.direction;
+        this.holdsFirstStep = next < 0;
+        if (command.direction < 0 || next >= lesson.stepCount) return this.#goToStep(Math.max(0, next));
+        this.#followViewOf(next);
+        return this.playback.replay(next, next);
+      }
       case "first":
         return run.go(inEvents ? START : "first");
       case "last":
@@ -188,13 +233,24 @@ export class Player {
       }
       case "apply":
         this.prediction = this.branchBeforeLink = undefined;
-        return run.apply(command.action);
+        await run.apply(command.action);
+        return command.action.kind === "knob" && this.#replayDifference(timeline.steps);
       case "switch":
         this.prediction = this.branchBeforeLink = undefined;
         return run.switchTo(command.branch);
       default:
         return undefined;
     }
+  }
+
+  /** Plays the steps up to the current one again, from the first that differs from those of the previous run. */
+  #replayDifference(previous: StepView[]): void {
+    const { step, timeline } = this.run.state;
+    if (step === undefined || this.isAtStart || !this.#animatedView()) return;
+    const differs = ({ text, us }: StepView, index: number): boolean =>
+      text.en !== previous[index]?.text.en || Math.abs(us - previous[index].us) > SAME_STEP_US;
+    const first = timeline.steps.findIndex(differs);
+    this.playback.replay(first < 0 ? step : Math.min(first, step), step);
   }
 
   async #goToStep(step: number): Promise<void> {

@@ -44,20 +44,24 @@ export class Popover<Content> implements ReactiveController {
     const lab = this.#host.renderRoot.querySelector(".lab");
     if (!anchor || !lab) return;
     const bounds = anchor === this.#opened?.anchor ? this.#opened.bounds : boundsWithin(anchor, lab);
-    const { place } = await loadChunk(import("./placement.js"));
+    const { dock, place } = await loadChunk(import("./placement.js"));
     if (!lab.isConnected) return;
     const opened = (this.#opened = { content, anchor, bounds });
     this.#host.requestUpdate();
     await this.#host.updateComplete;
     const element = lab.querySelector<HTMLElement>(".popover");
     if (!element) return;
+    // A record's story must not cover the picture that it is about.
+    const pane = element.matches(".record") ? lab.querySelector(".pane:not(.picture)") : null;
+    const move = async (): Promise<void> => (pane ? dock(element, pane, lab) : place(element, bounds, lab));
     // Its content renders in later microtasks and may change size afterwards.
     const observer = new ResizeObserver(() => {
-      if (this.#opened === opened) requestAnimationFrame(() => void place(element, bounds, lab));
+      if (this.#opened === opened) requestAnimationFrame(() => void move());
       else observer.disconnect();
     });
-    observer.observe(element);
-    await place(element, bounds, lab);
+    observer.observe(pane ?? element);
+    await move();
+    if (pane) element.scrollIntoView({ block: "nearest" });
     if (this.hasFocus) return;
     (element.querySelector<HTMLElement>("[data-focus]") ?? element).focus({ preventScroll: true });
   }

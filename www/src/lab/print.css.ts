@@ -33,7 +33,8 @@ export const printStyles = css`
     .footer,
     .popover,
     .engine-status,
-    .narration:has(~ .step-list) {
+    .cue,
+    .caption:has(~ .step-list) {
       display: none;
     }
     .step-list {

@@ -18,7 +18,7 @@ export interface Outcome extends EngineOutcome {
 }
 
 type Total = keyof LabMessages["totals"];
-const ALARMS: Total[] = ["lost", "lostWithAcksAll", "duplicates", "skipped", "repeated", "failed"];
+const ALARMS: Total[] = ["lost", "lostWithAcksAll", "duplicates", "skipped", "missed", "repeated", "failed"];
 
 function totalsShown(totals: Totals): Total[] {
   const alarms = ALARMS.filter((name) => (totals[name] ?? 0) > 0);

@@ -3,6 +3,7 @@
 import type { ReactiveController, ReactiveElement } from "lit";
 
 import type { Space } from "../views/cluster/layout.js";
+import { CardHeights } from "./card-heights.js";
 import { DEFAULT_SPACE } from "./lab-template.js";
 
 /** From this width, full screen shows two views. */
@@ -15,6 +16,7 @@ const STACK_GAP = 16;
 export class Room implements ReactiveController {
   space: Space = DEFAULT_SPACE;
   readonly #host: ReactiveElement;
+  readonly #cards = new CardHeights();
   #observer: ResizeObserver | undefined;
   #measured: unknown;
 
@@ -51,13 +53,16 @@ export class Room implements ReactiveController {
 
   /**
    * Call after each render. `state` changes with the position. For one state the height only shrinks, so that cards
-   * which wrap cannot make the layout oscillate.
+   * which wrap cannot make the layout oscillate. Cards do not shrink while `period` stays the same.
    */
-  measure(state: unknown): void {
+  measure(state: unknown, period?: unknown): void {
     const cluster = this.#host.renderRoot.querySelector(".cluster");
     const brokers = cluster?.querySelector(".brokers");
     if (!cluster || !brokers || brokers.clientWidth === 0) return;
-    const stacked = [...cluster.querySelectorAll(".side")].filter((side) => side.clientWidth === brokers.clientWidth);
+    this.#cards.keep(cluster, [period, cluster.clientWidth]);
+    const stacked = [...cluster.querySelectorAll(".side")].filter(
+      (side) => side.clientWidth === brokers.parentElement?.clientWidth,
+    );
     const taken = stacked.reduce((sum, side) => sum + side.clientHeight + STACK_GAP, CLUSTER_MARGIN);
     const space = { width: brokers.clientWidth, height: cluster.clientHeight - taken };
     const excess = brokers.clientHeight - space.height;

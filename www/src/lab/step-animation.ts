@@ -5,6 +5,7 @@ import type { Scene, Shot, ShotMessage, Tab, Wait } from "../engine/index.js";
 /** Before they are scaled to the length of the step. */
 const PHASE_MS = {
   round: 620,
+  backgroundRound: 240,
   failedRound: 1300,
   wait: 1500,
   idle: 700,
@@ -22,28 +23,35 @@ export interface Phase {
   /** In flight. */
   messages?: ShotMessage[];
   wait?: Wait;
+  /** After messages: their phase, whose words stay a little longer. */
+  latest?: Phase | undefined;
 }
 
 export const fails = ({ isLost, error }: ShotMessage): boolean => isLost || error !== undefined;
 
+function roundMs(messages: ShotMessage[]): number {
+  if (messages.some((message) => fails(message) || message.isUnread)) return PHASE_MS.failedRound;
+  return messages.every(({ isBackground }) => isBackground) ? PHASE_MS.backgroundRound : PHASE_MS.round;
+}
+
 /** Empty if nothing changes. The last shot has no phase: it is what the step shows afterwards. */
 export function phasesOf(shots: Shot[]): Phase[] {
-  const stay = (shot: Shot, index: number, afterMessages: boolean): Phase[] =>
-    index < shots.length - 1 ? [{ shot, ms: afterMessages ? PHASE_MS.afterMessages : PHASE_MS.otherChange }] : [];
+  const stay = (shot: Shot, index: number, latest?: Phase): Phase[] =>
+    index < shots.length - 1 ? [{ shot, latest, ms: latest ? PHASE_MS.afterMessages : PHASE_MS.otherChange }] : [];
   const phases = shots.flatMap((shot, index): Phase[] => {
     const before = shots[index - 1];
     if (!before) return [];
     const travels = shot.rounds.map((messages) => ({
       shot: before,
       messages,
-      ms: messages.some((message) => fails(message) || message.isUnread) ? PHASE_MS.failedRound : PHASE_MS.round,
+      ms: roundMs(messages),
     }));
     const { wait } = shot;
     const waits = wait ? [{ shot: before, wait, ms: wait.setting ? PHASE_MS.wait : PHASE_MS.idle }] : [];
     const way = [...waits, ...travels];
     // A change without a visible cause is easy to miss, so the scene before it is shown for a moment.
-    if (index === 1 && way.length === 0) return [{ shot: before, ms: PHASE_MS.leadIn }, ...stay(shot, index, false)];
-    return [...way, ...stay(shot, index, travels.length > 0)];
+    if (index === 1 && way.length === 0) return [{ shot: before, ms: PHASE_MS.leadIn }, ...stay(shot, index)];
+    return [...way, ...stay(shot, index, travels.at(-1))];
   });
   const naturalMs = phases.reduce((sum, { ms }) => sum + ms, 0);
   const scale = Math.min(SLOWDOWN_MAX, Math.max(STEP_MS.min, Math.min(STEP_MS.max, naturalMs)) / naturalMs);

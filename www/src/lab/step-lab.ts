@@ -141,7 +141,9 @@ export class StepLab extends LitElement implements StepLabElement {
     if (changed.has("view")) player.chosenView = parseView(this.view, labMessages[this.#language]);
     if (!changed.has("step")) return;
     player.playback.stop();
-    await player.run.go(this.#start());
+    const start = this.#start();
+    player.holdsFirstStep = start === "first";
+    await player.run.go(start);
   }
 
   #start(): Destination {
@@ -175,6 +177,7 @@ export class StepLab extends LitElement implements StepLabElement {
       this.#linkProblem = link && { truncated: link.truncated, unread: opened.unread };
       const player: Player = new Player(opened.run, changed, () => this.#animatedView(player));
       player.chosenView = view;
+      player.holdsFirstStep = start === "first";
       if (player.canDraw(player.view)) await loadView(player.view);
       // The first scene and the first render each get a task of their own.
       await nextTask();
@@ -398,6 +401,7 @@ export class StepLab extends LitElement implements StepLabElement {
       split,
       engineStatus,
       notice: this.#notice(player.run),
+      hasRecordOpen: details?.details.show === "record",
       popover: this.#popover.render(text, (view) => [view.details.show, view.render(this.sceneOf(player), language)]),
       ...(details?.details.show === "frame" && { frame: details.details.frame.id }),
     });
@@ -418,7 +422,7 @@ export class StepLab extends LitElement implements StepLabElement {
     const { player } = this;
     if (!player || this.playground) return;
     const [before, now] = [this.#shown, player.run.state];
-    this.#room.measure(now);
+    this.#room.measure(now, now.shots ?? now.lesson);
     this.#shown = now;
     const needsEngine = !player.run.session && (this.#room.split || !player.canDraw(player.view));
     if (needsEngine && this.#engine.isIdle) void this.#needEngine(player);

@@ -7,6 +7,8 @@ const en = {
   lessonsNote: (count: number): string => `${count} lessons in learning order. Each has three to seven steps.`,
   progress: (finished: number, count: number): string => `${finished} of ${count} finished`,
   finished: "finished",
+  route: "Your first half hour",
+  routeNote: (count: number): string => `${count} lessons that cover the essentials`,
   challenges: "Challenges",
   challengesNote: "Each gives you a running cluster and a goal. There is a hint and a solution if you need them.",
   more: "More experiments",
@@ -26,6 +28,7 @@ const en = {
   related: "Related lessons",
   previous: "Previous lesson",
   next: "Next lesson",
+  challenge: "Do it yourself",
   lessonOfRun: "The lesson for this experiment",
   readInBook: "Read about it in the book",
 
@@ -52,6 +55,8 @@ const zh: typeof en = {
   lessonsNote: (count) => `共 ${count} 课，按学习顺序排列，每课三到七步。`,
   progress: (finished, count) => `已完成 ${finished} / ${count}`,
   finished: "已完成",
+  route: "半小时入门",
+  routeNote: (count) => `${count} 课掌握核心概念`,
   challenges: "挑战",
   challengesNote: "在运行中的集群上达成指定目标。需要时可以查看提示和解法。",
   more: "更多实验",
@@ -70,6 +75,7 @@ const zh: typeof en = {
   related: "相关课程",
   previous: "上一课",
   next: "下一课",
+  challenge: "自己动手",
   lessonOfRun: "本实验对应的课程",
   readInBook: "阅读书中的讲解",
 

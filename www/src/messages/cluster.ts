@@ -1,6 +1,6 @@
 // The text of the cluster view.
 
-import type { RecordMark, Status } from "../engine/index.js";
+import type { RecordMark, Status, VoterRole } from "../engine/index.js";
 import type { Language } from "./language.js";
 
 const en = {
@@ -10,6 +10,18 @@ const en = {
   broker: (id: number): string => `Broker ${id}`,
   controller: (id: number): string => `Controller ${id}`,
   activeController: "active controller",
+  kinds: { producer: "producer", consumer: "consumer" },
+  candidates: { prospective: "asks for pre-votes", candidate: "candidate" } as Partial<Record<VoterRole, string>>,
+  votes: (votes: number, voters: number): string => `${votes} of ${voters} votes`,
+  votedFor: (id: number): string => `voted for ${id}`,
+  metadataLog: "metadata log",
+  metadataLegend: "Metadata records show their epoch",
+  position: (client: string | undefined): string => `${client ?? "a consumer"} reads here next`,
+  backlog: "not read yet",
+  lagChart: (peak: number): string => `lag over time, peak ${peak}`,
+  sequenceLegend: "sequence number",
+  rejected: (sequence: number, isDuplicate: boolean): string =>
+    `#${sequence} ${isDuplicate ? "arrived again" : "arrived out of order"}, and was not written`,
   settingsOf: (name: string): string => `Settings of ${name}`,
   actionsOf: (name: string): string => `Actions for ${name}`,
   clientCrashed: "crashed",
@@ -27,8 +39,8 @@ const en = {
   restarted: "restarted",
   recovered: (from: Status): string =>
     from === "power-cut" ? "back after power loss" : from === "disk-lost" ? "back with an empty disk" : "restarted",
-  expiringSession: (seconds: number): string =>
-    `The controller waits ${seconds} s more for a heartbeat, then elects new leaders.`,
+  expiringSession: (seconds: number, leads: boolean): string =>
+    `The controller waits ${seconds} s more for a heartbeat, then ${leads ? "elects new leaders" : "removes it from the ISR"}.`,
   cutOff: (peers: string): string => `no link to ${peers}`,
   roles: {
     leader: "leader",
@@ -75,6 +87,7 @@ const en = {
     written: "reported as failed, but written",
     skipped: "never processed",
     compacted: "removed by compaction",
+    missed: "deleted before it was read",
     unreplicated: "above the high watermark",
     unread: "waits for a consumer",
     missing: "not copied yet",
@@ -115,6 +128,17 @@ const zh: ClusterMessages = {
   broker: (id) => `Broker ${id}`,
   controller: (id) => `控制器 ${id}`,
   activeController: "活跃控制器",
+  kinds: { producer: "生产者", consumer: "消费者" },
+  candidates: { prospective: "预投票中", candidate: "候选者" },
+  votes: (votes, voters) => `得票 ${votes}/${voters}`,
+  votedFor: (id) => `投给 ${id}`,
+  metadataLog: "元数据日志",
+  metadataLegend: "元数据格中的数字是纪元",
+  position: (client) => `${client ?? "消费者"} 的消费位置`,
+  backlog: "尚未读取",
+  lagChart: (peak) => `积压变化，峰值 ${peak}`,
+  sequenceLegend: "序列号",
+  rejected: (sequence, isDuplicate) => `#${sequence} ${isDuplicate ? "再次到达" : "乱序到达"}，没有写入`,
   actionsOf: (name) => `操作 ${name}`,
   settingsOf: (name) => `${name} 的配置`,
   clientCrashed: "崩溃",
@@ -131,7 +155,8 @@ const zh: ClusterMessages = {
   },
   restarted: "已重启",
   recovered: (from) => (from === "power-cut" ? "断电后重启" : from === "disk-lost" ? "换空盘后重启" : "已重启"),
-  expiringSession: (seconds) => `控制器再等 ${seconds} 秒心跳，超时后重新选举 leader。`,
+  expiringSession: (seconds, leads) =>
+    `控制器再等 ${seconds} 秒心跳，超时后${leads ? "重新选举 leader" : "把它移出 ISR"}。`,
   cutOff: (peers) => `与 ${peers} 断连`,
   roles: {
     leader: "leader",
@@ -177,6 +202,7 @@ const zh: ClusterMessages = {
     written: "报告失败，实际已写入",
     skipped: "从未处理",
     compacted: "已被日志压实清除",
+    missed: "未读就被删除",
     unreplicated: "在高水位之上",
     unread: "等待消费者",
     missing: "尚未复制",

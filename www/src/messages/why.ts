@@ -27,12 +27,8 @@ export interface Facts extends Pick<Link, "value"> {
 interface WhyMessages {
   /** With `code` as in a narration. */
   cause: { [Reason in WhyReason as Reason["kind"]]: (facts: Facts & Reason) => string };
-  because: string;
-  /** Before the outcome that the producer reported, which starts a chain of its own. */
-  meanwhile: string;
-  /** Before a link that is not a cause of the one above it. */
-  earlier: string;
-  later: string;
+  /** The toggle for the links that are only a frame on its way. */
+  requests: string;
   /** The event of this fault precedes both the arrival and the cut. */
   cutScheduled: string;
   link: TextsByType<LinkEvent, Link>;
@@ -112,6 +108,8 @@ const en: WhyMessages = {
       `The transaction of ${recordEn(facts)} was aborted: the record stays in the log, and consumers with \`isolation.level=read_committed\` skip it.`,
     "fetched-again": ({ value }) =>
       `${value || "The record"} was fetched more than once. The requests do not show what the application did with each copy.`,
+    "deleted-unread": (facts) =>
+      `${becauseEn("was never read")(facts)}: ${facts.isRetention ? "retention" : "`deleteRecords`"} does not wait for consumers, and \`auto.offset.reset\` moves past deleted records without an error.`,
     "committed-early": (facts) =>
       `${becauseEn("was skipped")(facts)} before processing it, and ${facts.isAutomatic ? "`enable.auto.commit=true` commits whatever `poll()` has returned" : `the application committed its offset first, with \`enable.auto.commit=${facts.isAutoCommitOn}\``}.`,
     released: (facts) =>
@@ -128,10 +126,7 @@ const en: WhyMessages = {
     "delivery-limit": (facts) =>
       `${archivedEn(facts)}, and delivery ${facts.deliveries} was the last that \`share.delivery.count.limit\` allows.`,
   },
-  because: "because",
-  meanwhile: "meanwhile,",
-  earlier: "earlier,",
-  later: "later,",
+  requests: "Show requests and responses",
   cutScheduled: "a fault was injected: cut the connection once this frame has arrived",
   link: {
     "send-called": (link) => `${link.who} called send() for ${recordEn(link)}`,
@@ -172,6 +167,8 @@ const en: WhyMessages = {
     closed: ({ who }) => `${who} closed`,
     "left-group": ({ who }) => `${who} left its group`,
     "session-expired": ({ who }) => `the session of ${who} expired`,
+    deleted: ({ who, logStartOffset }) => `${who} deleted the records before offset ${logStartOffset}`,
+    "position-reset": ({ who, offset }) => `${who} continued at offset ${offset}`,
     rebalanced: ({ who }) => `a rebalance gave the partition to ${who}`,
     acquired: (link) => `${link.who} acquired ${recordEn(link)} (delivery ${link.deliveryCount})`,
     accepted: ({ who }) => `${who} accepted it`,
@@ -264,6 +261,8 @@ const zh: WhyMessages = {
     aborted: (facts) =>
       `${recordZh(facts)}所在的事务已中止：消息仍留在日志中，\`isolation.level=read_committed\` 的消费者会跳过它。`,
     "fetched-again": (facts) => `${recordZh(facts)}被拉取了不止一次。仅凭请求无法得知应用每次如何使用它。`,
+    "deleted-unread": (facts) =>
+      `${becauseZh("没有被读到")(facts)}：${facts.isRetention ? "过期删除" : "`deleteRecords` "}不会等待消费者，消费者按 \`auto.offset.reset\` 跳过已删除的消息，也不会报错。`,
     "committed-early": (facts) =>
       `${becauseZh("被跳过")(facts)}时还没有处理它，而${facts.isAutomatic ? " `enable.auto.commit=true` 会提交 `poll()` 已返回的所有消息的位移" : `应用（\`enable.auto.commit=${facts.isAutoCommitOn}\`）先提交了它的位移`}。`,
     released: (facts) => `${redeliveredZh(facts)}，而 \`RELEASE\` 之后共享组的任何成员都可以再次获取它。`,
@@ -277,10 +276,7 @@ const zh: WhyMessages = {
     "delivery-limit": (facts) =>
       `${archivedZh(facts)}，而投递次数已达到 \`share.delivery.count.limit\` 允许的 ${facts.deliveries} 次。`,
   },
-  because: "因为",
-  meanwhile: "另一方面，",
-  earlier: "此前，",
-  later: "之后，",
+  requests: "显示请求和响应",
   cutScheduled: "注入故障：这一帧送达后断开连接",
   link: {
     "send-called": (link) => `${link.who} 调用 send() 发送${recordZh(link)}`,
@@ -316,6 +312,8 @@ const zh: WhyMessages = {
     closed: ({ who }) => `${who} 关闭`,
     "left-group": ({ who }) => `${who} 离开消费组`,
     "session-expired": ({ who }) => `${who} 的会话超时`,
+    deleted: ({ who, logStartOffset }) => `${who} 删除了位移 ${logStartOffset} 之前的消息`,
+    "position-reset": ({ who, offset }) => `${who} 从位移 ${offset} 继续读取`,
     rebalanced: ({ who }) => `再均衡把分区分配给 ${who}`,
     acquired: (link) => `${link.who} 获取了${recordZh(link)}（第 ${link.deliveryCount} 次投递）`,
     accepted: ({ who }) => `${who} 接受了它`,

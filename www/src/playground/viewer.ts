@@ -261,6 +261,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
             ${clusterView({
               ...drawing,
               cells: run.state.lesson.cells,
+              details: run.state.lesson.details,
               text: clusterMessages[language],
               labelOf: clientLabels(run.state.lesson.clients, language),
               live: {

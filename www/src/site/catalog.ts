@@ -3,20 +3,11 @@
 import { fetchSiteFile } from "../engine/assets.js";
 import type { Text } from "../engine/index.js";
 import { once } from "../engine/once.js";
-import type { Picture } from "./topic-picture.js";
+import { learningOrder, type Curriculum, type Group } from "./curriculum.js";
 
 /** Written by scripts/experiments.ts. */
-export interface Catalog {
-  groups: Group[];
+export interface Catalog extends Curriculum {
   experiments: Entry[];
-}
-
-/** One topic of the lessons. */
-export interface Group {
-  title: Text;
-  question: Text;
-  picture: Picture;
-  lessons: string[];
 }
 
 export interface Entry {
@@ -38,11 +29,10 @@ export interface ListedLesson extends Entry {
 
 export const loadCatalog = once(async () => (await (await fetchSiteFile("experiments/index.json")).json()) as Catalog);
 
-export function lessonsOf({ groups, experiments }: Catalog): ListedLesson[] {
-  const lessons = groups.flatMap((group) =>
-    group.lessons.flatMap((name) =>
-      experiments.filter((entry) => entry.name === name).map((entry) => ({ entry, group })),
-    ),
-  );
-  return lessons.map(({ entry, group }, index) => ({ ...entry, group, number: index + 1 }));
+export function lessonsOf(catalog: Catalog): ListedLesson[] {
+  return learningOrder(catalog).flatMap((name, index) => {
+    const entry = catalog.experiments.find((entry) => entry.name === name);
+    const group = catalog.groups.find(({ lessons }) => lessons.includes(name));
+    return entry && group ? { ...entry, group, number: index + 1 } : [];
+  });
 }

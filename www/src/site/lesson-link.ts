@@ -32,6 +32,16 @@ export function lessonLinks(lessons: ListedLesson[], { language, opened, finishe
   </ol>`;
 }
 
+export function routeHeader({ catalog: { route }, language, finished }: Listing): TemplateResult {
+  const text = catalogMessages[language];
+  const done = route.filter((name) => finished.includes(name)).length;
+  return html`<header>
+    <h3>${text.route}</h3>
+    <small>${done > 0 ? text.progress(done, route.length) : text.routeNote(route.length)}</small>
+    <progress max=${route.length} value=${done} aria-label=${text.route}></progress>
+  </header>`;
+}
+
 /** Also the defaults of the elements that list lessons. */
 export const listStyles = css`
   p,
@@ -53,6 +63,15 @@ export const listStyles = css`
     color: var(--_soft);
     font-size: 13px;
     font-weight: 400;
+  }
+  header h3 {
+    font-size: 16px;
+    font-weight: 650;
+  }
+  progress {
+    display: block;
+    width: 100%;
+    accent-color: var(--_data);
   }
   .lessons a {
     display: flex;

@@ -45,6 +45,22 @@ export const catalogStyles = css`
     margin-top: 64px;
   }
 
+  .route {
+    margin-bottom: 20px;
+    padding: 14px 12px 10px;
+    border: 1px solid var(--_accent);
+    border-radius: 14px;
+    background: var(--_bg);
+  }
+  .route header {
+    padding: 0 8px 6px;
+  }
+  .route .lessons {
+    columns: 2 280px;
+  }
+  .route li {
+    break-inside: avoid;
+  }
   .tiles,
   .results {
     display: grid;

@@ -10,7 +10,7 @@ import { shared } from "../theme.js";
 import { CatalogSearch } from "./catalog-search.js";
 import { lessonsOf, type Entry, type ListedLesson } from "./catalog.js";
 import { features } from "./features.js";
-import { lessonLinks, listStyles, type Listing } from "./lesson-link.js";
+import { lessonLinks, listStyles, routeHeader, type Listing } from "./lesson-link.js";
 import { experimentUrl, isChallenge } from "./location.js";
 import { catalogStyles } from "./step-catalog.css.js";
 import "./step-related.js";
@@ -49,9 +49,16 @@ export class StepCatalog extends LitElement {
       </div>
       ${
         results?.lists ??
-        html`${topics(lessons, listing)} ${challenges(listing)} ${features(listing)} ${experiments(lessons, listing)}`
+        html`${route(lessons, listing)} ${topics(lessons, listing)} ${challenges(listing)} ${features(listing)}
+        ${experiments(lessons, listing)}`
       }`;
   }
+}
+
+function route(lessons: ListedLesson[], listing: Listing): TemplateResult | typeof nothing {
+  const own = lessons.slice(0, listing.catalog.route.length);
+  if (own.length === 0) return nothing;
+  return html`<section class="route">${routeHeader(listing)} ${lessonLinks(own, listing)}</section>`;
 }
 
 function topics(lessons: ListedLesson[], listing: Listing): TemplateResult {

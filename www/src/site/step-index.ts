@@ -81,18 +81,18 @@ export class StepIndex extends LitElement {
       .findLast((at) => at >= 0);
     const open = [...lessons.slice(last), ...lessons].find(({ name }) => !this.finished.includes(name)) ?? lessons[0];
     const name = experimentNames.includes(FEATURED) ? FEATURED : lessons[0]?.name;
+    const start = open ? experimentUrl(open.name, language) : nothing;
+    const startLabel = open && open.number > 1 ? text.resume(open.number) : text.start;
     return html`<div class="featured ${this.mode}">
       <div class="introduction">
         <slot></slot>
         <p class="actions">
-          <a class="start" href=${open ? experimentUrl(open.name, language) : nothing}>
-            ${open && open.number > 1 ? text.resume(open.number) : text.start}
-          </a>
+          <a class="start" href=${start}>${startLabel}</a>
           <a href=${experimentUrl(DEFAULT_PLAYGROUND, language)}>${text.playground}</a>
           <button @click=${this.#browse}>${text.browse}</button>
         </p>
       </div>
-      ${name ? lab(name, language, true) : nothing}
+      ${name ? lab(name, language, true, html`<a slot="next" href=${start}>${startLabel}</a>`) : nothing}
     </div>`;
   }
 
@@ -101,7 +101,7 @@ export class StepIndex extends LitElement {
       ${
         isPlayground(name)
           ? html`<step-lab mode="playground" experiment=${name} lang=${language}></step-lab>`
-          : lab(name, language, false)
+          : lab(name, language, false, listing && onward(name, listing))
       }
       ${
         listing
@@ -119,8 +119,22 @@ export class StepIndex extends LitElement {
   };
 }
 
-function lab(name: string, language: Language, autoplay: boolean): TemplateResult {
+/** The route goes on with its next lesson. Any other lesson leads to its challenge first. */
+function onward(name: string, { catalog, language }: Listing): TemplateResult {
+  const [text, lessons] = [siteMessages[language], lessonsOf(catalog)];
+  const next = lessons[lessons.find((lesson) => lesson.name === name)?.number ?? -1]?.name;
+  const challenge = catalog.route.includes(name) ? undefined : catalog.challenges[name];
+  const [to, label] = challenge
+    ? [challenge, text.challenge]
+    : next
+      ? [next, text.nextLesson]
+      : [DEFAULT_PLAYGROUND, text.playground];
+  return html`<a slot="next" href=${experimentUrl(to, language)}>${label}</a>`;
+}
+
+function lab(name: string, language: Language, autoplay: boolean, next: unknown): TemplateResult {
   return html`<step-lab experiment=${name} lang=${language} ?autoplay=${autoplay}>
     <div class="placeholder">${labMessages[language].loading}</div>
+    ${next}
   </step-lab>`;
 }

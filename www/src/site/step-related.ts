@@ -8,7 +8,7 @@ import { catalogMessages } from "../messages/catalog.js";
 import { shared } from "../theme.js";
 import { bookUrl, loadBookSections, type BookSections } from "./book-files.js";
 import { lessonsOf, type Entry } from "./catalog.js";
-import { lessonLinks, listStyles, type Listing } from "./lesson-link.js";
+import { lessonLinks, listStyles, routeHeader, type Listing } from "./lesson-link.js";
 import { experimentUrl } from "./location.js";
 
 const styles = css`
@@ -20,10 +20,6 @@ const styles = css`
   }
   header {
     padding: 6px 8px;
-  }
-  h2 {
-    font-size: 16px;
-    font-weight: 650;
   }
   .links {
     display: grid;
@@ -70,8 +66,13 @@ export class StepRelated extends LitElement {
     const entry = catalog.experiments.find(({ name }) => name === opened);
     const lesson = lessons.find(({ name }) => name === (entry?.twinOf ?? opened));
     const small = lessons.find(({ name }) => name === entry?.lesson);
+    const challenge = catalog.experiments.find(({ name }) => name === catalog.challenges[lesson?.name ?? ""]);
+    const isOnRoute = catalog.route.includes(lesson?.name ?? "");
     const section = entry && this.sections?.[language][entry.name];
-    const link = (kind: "previous" | "next" | "lessonOfRun", to: Entry | undefined): TemplateResult | typeof nothing =>
+    const link = (
+      kind: "previous" | "next" | "lessonOfRun" | "challenge",
+      to: Entry | undefined,
+    ): TemplateResult | typeof nothing =>
       to
         ? html`<a class=${kind} href=${experimentUrl(to.name, language)}>
             <small>${text[kind]}</small> ${to.title[language]}
@@ -81,19 +82,25 @@ export class StepRelated extends LitElement {
       ${
         lesson
           ? html`<div>
-              <header>
-                <small>${text.position(lesson.number, lessons.length)}</small>
-                <h2>${lesson.group.title[language]}</h2>
-              </header>
+              ${
+                isOnRoute
+                  ? routeHeader(this.listing)
+                  : html`<header>
+                      <small>${text.position(lesson.number, lessons.length)}</small>
+                      <h3>${lesson.group.title[language]}</h3>
+                    </header>`
+              }
               ${lessonLinks(
-                lessons.filter(({ group }) => group === lesson.group),
+                lessons.filter(({ name, group }) =>
+                  isOnRoute ? catalog.route.includes(name) : group === lesson.group,
+                ),
                 { ...this.listing, opened: lesson.name },
               )}
             </div>`
           : nothing
       }
       <div class="links">
-        ${link("next", lesson && lessons[lesson.number])} ${link("lessonOfRun", small)}
+        ${link("next", lesson && lessons[lesson.number])} ${link("challenge", challenge)} ${link("lessonOfRun", small)}
         ${
           section
             ? html`<a href=${bookUrl(section.url, language)}><small>${text.readInBook}</small> ${section.title}</a>`

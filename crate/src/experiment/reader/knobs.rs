@@ -82,11 +82,14 @@ impl Knobs {
         let label = section.optional("label", Section::localized)?;
         let values = read_values(section)?;
         let default = values.first().map(|first| first.value.clone()).unwrap_or_default();
-        let mut knob = Knob { name: name.to_string(), label, values, default };
-        if let Some(node) = section.value("default") {
-            knob.default = read_value(source, node)?;
-            check_value(source, &knob, &knob.default, node.span().start)?;
-        }
+        let mut knob = Knob { name: name.to_string(), label, values, default, suggested: None };
+        let mut one_of_values = |key| {
+            let Some(node) = section.value(key) else { return Ok(None) };
+            let value = read_value(source, node)?;
+            check_value(source, &knob, &value, node.span().start).map(|()| Some(value))
+        };
+        let (default, suggested) = (one_of_values("default")?, one_of_values("suggest")?);
+        knob = Knob { default: default.unwrap_or(knob.default), suggested, ..knob };
         for (value, node) in by_value(section, "labels", &knob)? {
             let label = trimmed(translations(source, message!("file-a-label"), node)?);
             knob.values

@@ -7,7 +7,7 @@ use super::section::{Node, Section, literal, must_be, quoted};
 use super::source::{At, Read, Source};
 use super::{console, fault, narration};
 use crate::experiment::{
-    Anchor, Bar, CellText, Challenge, Choice, Counter, Experiment, FilesFocus, FrameFocus, Knob, Narration,
+    Anchor, Bar, CellText, Challenge, Choice, Counter, Detail, Experiment, FilesFocus, FrameFocus, Knob, Narration,
     NarrationStep, Prediction, Presentation, Tab,
 };
 use crate::message::{Message, message};
@@ -32,6 +32,19 @@ const TABS: [(&str, Tab); 6] = [
 
 const CELLS: [(&str, CellText); 3] = [("value", CellText::Value), ("key", CellText::Key), ("both", CellText::Both)];
 
+const DETAILS: [(&str, Detail); 10] = [
+    ("positions", Detail::Positions),
+    ("committed-offsets", Detail::CommittedOffsets),
+    ("high-watermarks", Detail::HighWatermarks),
+    ("isr", Detail::Isr),
+    ("epochs", Detail::Epochs),
+    ("program", Detail::Program),
+    ("controls", Detail::Controls),
+    ("lag-chart", Detail::LagChart),
+    ("sequence-numbers", Detail::SequenceNumbers),
+    ("quorum", Detail::Quorum),
+];
+
 /// The presentation of `experiment`, and the value of `full_size`.
 pub(super) fn read(
     mut root: Section<'_>,
@@ -52,6 +65,10 @@ pub(super) fn read(
         presentation.clients =
             source.recover(section.names("clients", clients)).flatten().unwrap_or(presentation.clients);
         presentation.topics = source.recover(reader.topics(&mut section)).flatten().unwrap_or(presentation.topics);
+        let [shown, hidden] =
+            ["show", "hide"].map(|key| section.given(key, |section, key| section.words(key, &DETAILS)));
+        presentation.details.extend(shown.into_iter().flatten());
+        presentation.details.retain(|detail| !hidden.iter().flatten().any(|hidden| hidden == detail));
         full_size =
             section.given("full_size", Section::text).map(|name| At { value: name.value.to_string(), byte: name.byte });
         section.finish();

@@ -133,7 +133,9 @@ impl<'a> Compiler<'a> {
     pub(super) fn accessible_methods(&self, of: &Type, name: &str) -> Vec<MethodId> {
         let (symbols, scope) = (&self.symbols, &self.scope);
         symbols.find_methods(of, name, &|access, owner| {
-            (!scope.has_lines && access > Access::Private) || symbols.is_accessible(access, owner, &scope.place)
+            let is_member = access > Access::Private || symbols.is_library_class(owner) || of.class() == Some(owner);
+            (!scope.has_lines && access > Access::Private)
+                || (is_member && symbols.is_accessible(access, owner, &scope.place))
         })
     }
 

@@ -124,8 +124,9 @@ impl Symbols<'_> {
         if &**name == "void" { Some(Type::Void) } else { self.find_imported(name, place).map(Type::raw) }
     }
 
-    fn single_import(&self, name: &Name, place: &Place) -> Option<&Import> {
-        self.units[place.unit].imports.iter().find(|import| !import.is_wildcard && import.path.last() == Some(name))
+    fn single_import(&self, name: &str, place: &Place) -> Option<&Import> {
+        let mut imports = self.units[place.unit].imports.iter();
+        imports.find(|import| !import.is_wildcard && import.path.last().is_some_and(|last| &**last == name))
     }
 
     /// An import of a class that is missing here is an error only where the class is used.
@@ -162,9 +163,7 @@ impl Symbols<'_> {
     pub fn missing_library(&self, name: &str, place: &Place) -> Option<Message> {
         let (first, imports) = (name.split('.').next()?, &self.units[place.unit].imports);
         let is_missing = |path: &[Name]| self.find_qualified(path, place).is_none();
-        let single =
-            imports.iter().find(|one| !one.is_wildcard && one.path.last().is_some_and(|last| &**last == first));
-        if let Some(Import { path, .. }) = single {
+        if let Some(Import { path, .. }) = self.single_import(first, place) {
             let name = path.join(".") + &name[first.len()..];
             return Some(foreign_name(&name).unwrap_or_else(|| message!("java-unsupported-class", name)));
         }

@@ -60,7 +60,9 @@ impl<'a> Compiler<'a> {
         if let Some(replacement) = &modifiers.replacement {
             let error = self.scope.place.error(at, message!("java-removed", method = method()));
             self.errors.push(Error { replacement: Some(replacement.clone()), ..error });
-        } else if !self.symbols.is_library(self.scope.place.unit) && declared.is_unsupported() {
+        } else if !self.symbols.is_library(self.scope.place.unit)
+            && (declared.is_unsupported() || self.is_missing_clone(selected.method, of))
+        {
             let owner = self.symbols.text(&self.symbols.erasure(of));
             return self.error(at, message!("java-unsupported-member", owner, name = method()));
         } else if candidates.methods.len() > 1
@@ -70,6 +72,18 @@ impl<'a> Compiler<'a> {
             return self.error(at, message!("java-ambiguous", methods = self.method_list(&candidates.methods, of)));
         }
         Ok(selected)
+    }
+
+    /// On a JVM, classes such as `HashMap` and `Date` override the `clone` of `Object`.
+    fn is_missing_clone(&self, method: MethodId, receiver: &Type) -> bool {
+        let (symbols, method) = (&self.symbols, &self.symbols.methods[method]);
+        let may_override = |class| {
+            symbols.is_library_class(class)
+                && !symbols.classes[class].is_interface()
+                && symbols.package_of(class) != "java.lang"
+        };
+        (method.owner, &*method.declaration.name) == (symbols.known.object, "clone")
+            && symbols.owners(receiver).into_iter().any(may_override)
     }
 
     /// The type of an inner class has no arguments for its outer class, so its members keep that one's variables.

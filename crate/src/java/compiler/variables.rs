@@ -158,7 +158,7 @@ impl<'a> Compiler<'a> {
     /// The value of a `final` field with a constant initializer.
     pub(super) fn constant_of(&mut self, id: FieldId) -> Option<Constant> {
         let field = &self.symbols.fields[id];
-        let (owner, of) = (field.owner, field.declared.clone());
+        let (owner, of, is_static) = (field.owner, field.declared.clone(), field.is_static());
         let value = field
             .declaration
             .filter(|field| field.modifiers.is_final)?
@@ -170,7 +170,7 @@ impl<'a> Compiler<'a> {
         }
         self.constants.insert(id, None);
         let outer = std::mem::take(&mut self.scope);
-        self.enter_class(owner, "", true);
+        self.enter_class(owner, "", is_static);
         let constant = self
             .value(value, Some(&of))
             .and_then(|value| self.assigned(value, &of))

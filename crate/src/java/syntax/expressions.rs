@@ -229,7 +229,7 @@ impl Parser<'_> {
 
     fn begins_lambda(&self) -> bool {
         let arrow = if self.peek(0) == "(" { self.after_parentheses(self.next) } else { self.next + 1 };
-        self.token(arrow).text == "->"
+        self.token(arrow).text == "->" && !matches!(self.token(self.next).kind, TokenKind::Constant(_))
     }
 
     fn lambda(&mut self) -> Parsed<Expression> {

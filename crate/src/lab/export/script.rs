@@ -37,6 +37,8 @@ enum Activity {
 struct BodyLine {
     text: String,
     is_handle: bool,
+    /// A `wait` that is the time for each record.
+    is_processing_time: bool,
     /// It uses `{i}` as a number, which cannot have a prefix.
     has_numeric_iteration: bool,
 }
@@ -71,7 +73,8 @@ pub(super) struct Script {
     at: Duration,
     /// The settings that the reader has changed.
     overrides: BTreeMap<String, String>,
-    processing_time: Duration,
+    /// The reader's, in place of the program's own.
+    processing_time: Option<Duration>,
     has_initialized_transactions: bool,
     is_in_transaction: bool,
 }
@@ -86,7 +89,7 @@ impl Script {
             status: Status::Open,
             at: Duration::ZERO,
             overrides: BTreeMap::new(),
-            processing_time: Duration::ZERO,
+            processing_time: None,
             has_initialized_transactions: false,
             is_in_transaction: false,
         }
@@ -130,9 +133,17 @@ impl Script {
         let Some((at, every)) = endless else { return self.lines.extend_from_slice(lines) };
         let body = lines.iter().enumerate().skip(at + 1).map(|(index, text)| {
             let mut line = BodyLine::new(text.clone());
-            match steps.iter().find(|step| step.line as usize == index).map(|step| &step.what) {
-                Some(StatementKind::Handle { .. }) => line.is_handle = true,
-                Some(StatementKind::Send(send)) => line.has_numeric_iteration = send.timestamp_counts,
+            match steps
+                .iter()
+                .enumerate()
+                .find(|(_, step)| step.line as usize == index)
+                .map(|(at, step)| (at, &step.what))
+            {
+                Some((_, StatementKind::Handle { .. })) => line.is_handle = true,
+                Some((at, StatementKind::Wait(_))) => {
+                    line.is_processing_time = program.processing_time_at(at).is_some()
+                }
+                Some((_, StatementKind::Send(send))) => line.has_numeric_iteration = send.timestamp_counts,
                 _ => {}
             }
             line
@@ -208,11 +219,14 @@ impl Script {
                 *parts += 1;
                 let counter = format!("{}{{i}}", part_name(*parts));
                 let mut lines = Vec::new();
-                for BodyLine { text, is_handle, has_numeric_iteration } in body {
+                for BodyLine { text, is_handle, is_processing_time, has_numeric_iteration } in body {
+                    if *is_processing_time && self.processing_time.is_some() {
+                        continue;
+                    }
                     lines.push(if *has_numeric_iteration { text.clone() } else { text.replace("{i}", &counter) });
-                    if *is_handle && self.processing_time > Duration::ZERO {
+                    if let Some(time) = self.processing_time.filter(|time| *is_handle && *time > Duration::ZERO) {
                         let indent = &text[..text.len() - text.trim_start().len()];
-                        lines.push(format!("{indent}wait {}", duration(self.processing_time)));
+                        lines.push(format!("{indent}wait {}", duration(time)));
                     }
                 }
                 (interval.clone(), lines)
@@ -258,7 +272,7 @@ impl Script {
 
     pub fn set_processing_time(&mut self, now: &Moment, time: Duration) {
         self.continue_until(now);
-        self.processing_time = time;
+        self.processing_time = Some(time);
     }
 
     /// Replaces the last statement of an added share consumer's loop.

@@ -105,6 +105,13 @@ impl<'s, 'a> Interpreter<'s, 'a> {
                 Some(call) => State::ClosingProducer(call),
                 None => State::Calling(cx.order(CLOSE)),
             },
+            // The reader's time is spent in `handle`.
+            StatementKind::Wait(_)
+                if cx.processing_time().is_some()
+                    && source.processing_time_at(scope.cursor.location().step).is_some() =>
+            {
+                State::Ready
+            }
             StatementKind::Wait(span) => sleep(*span, cx),
             StatementKind::WaitFor { client: name } => {
                 let client = cx.experiment.clients.iter().position(|client| client.name == *name);
@@ -309,7 +316,10 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         for &(record, delivery_count) in &deliveries {
             self.cx.add_processed(list, record.clone(), delivery_count);
         }
-        sleep(Duration(self.cx.processing_time().0.saturating_mul(deliveries.len() as u64)), self.cx)
+        sleep(
+            Duration(self.cx.processing_time().unwrap_or_default().0.saturating_mul(deliveries.len() as u64)),
+            self.cx,
+        )
     }
 
     fn workers_call(&mut self, call: &WorkersCall) -> State {
@@ -324,7 +334,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
                     self.script.scope.current_delivery().zip(self.result_name())
                 {
                     let task = Task { record: record.clone(), delivery_count, list: list.to_string() };
-                    let duration = Duration(duration.0.saturating_add(self.cx.processing_time().0));
+                    let duration = self.cx.processing_time().unwrap_or(duration);
                     self.cx.workers().submit(now, task, duration);
                 }
                 self.cx.workers().full_until()

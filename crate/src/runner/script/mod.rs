@@ -190,7 +190,7 @@ impl Program for Script {
         Outline {
             producer: source.used_producer(),
             topics: topics.collect(),
-            handles_records: source.handles_records(),
+            processing_time: source.handles_records().then(|| source.processing_time()),
             stream: self.stream(source),
         }
     }

@@ -48,6 +48,7 @@ pub enum TotalObservation {
     LostWithAcksAll,
     Processed,
     Repeated,
+    Missed,
 }
 
 /// Of the leader's files.
@@ -95,6 +96,7 @@ pub enum GroupObservation {
     Generation,
     Members,
     Coordinator,
+    PeakLag,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -215,6 +217,7 @@ const SIGNATURES: &[Signature] = {
         ("pending", O::Group(GroupObservation::Pending), &[Name, Partition], Number),
         ("lag", O::Group(GroupObservation::Lag), &[Name], Number),
         ("lag", O::Group(GroupObservation::Lag), &[Name, Partition], Number),
+        ("peak_lag", O::Group(GroupObservation::PeakLag), &[Name], Number),
         ("group_state", O::Group(GroupObservation::State), &[Name], Text),
         ("generation", O::Group(GroupObservation::Generation), &[Name], Number),
         ("members", O::Group(GroupObservation::Members), &[Name], Texts),
@@ -250,6 +253,7 @@ const SIGNATURES: &[Signature] = {
         ("total_failed", O::Total(TotalObservation::Failed), &[], Number),
         ("total_lost_with_acks_all", O::Total(TotalObservation::LostWithAcksAll), &[], Number),
         ("total_processed", O::Total(TotalObservation::Processed), &[], Number),
+        ("total_missed", O::Total(TotalObservation::Missed), &[], Number),
         ("total_repeated", O::Total(TotalObservation::Repeated), &[], Number),
         ("setting", O::Setting, &[Client, Name], Text),
         ("row_values", O::RowValues, &[Table], Texts),

@@ -67,6 +67,20 @@ impl Program {
         self.kept.iter().any(|(_, kind)| *kind == QueryKind::Records)
     }
 
+    /// The time that a step spends on each record: a `wait` right before `handle`, or a worker's task.
+    pub(crate) fn processing_time_at(&self, step: usize) -> Option<Duration> {
+        match (&self.steps.get(step)?.what, self.steps.get(step + 1).map(|next| &next.what)) {
+            (StatementKind::Wait(span), Some(StatementKind::Handle { all: false, .. })) => Some(*span),
+            (StatementKind::Workers(WorkersCall::Submit { duration, .. }), _) => Some(*duration),
+            _ => None,
+        }
+    }
+
+    /// That of the first such step.
+    pub(crate) fn processing_time(&self) -> Duration {
+        (0..self.steps.len()).find_map(|step| self.processing_time_at(step)).unwrap_or_default()
+    }
+
     pub(crate) fn table(&self, index: u32) -> &str {
         self.tables.get(index as usize).map_or("", String::as_str)
     }

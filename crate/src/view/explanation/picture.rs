@@ -144,7 +144,7 @@ fn client(view: &ClientView, cells: CellText) -> Vec<String> {
     let lists = lists.into_iter().chain(view.processed.as_ref().map(|list| ("processed", list)));
     let mut lines = vec![format!("{}: {}", view.name, state.join(", "))];
     lines.extend(lists.filter(|(_, of)| of.total > 0).map(|(name, of)| format!("  {name}: {}", list(of, cells))));
-    let busy = view.threads.iter().zip(1..).filter(|(of, _)| of.total > 0);
+    let busy = view.threads.iter().map(|thread| &thread.records).zip(1..).filter(|(of, _)| of.total > 0);
     lines.extend(busy.map(|(of, number)| format!("  thread {number}: {}", list(of, cells))));
     lines.extend(
         (!view.uncommitted_rows.is_empty()).then(|| format!("  uncommitted: {}", rows(&view.uncommitted_rows))),

@@ -1,7 +1,8 @@
-//! What a consumer's application has processed, processed again, or skipped.
+//! What a consumer's application has processed, processed again, skipped or missed, and where it reads next.
 
 use super::Observer;
-use super::history::{Processed, Received, handles_records};
+use super::history::{Missed, Processed, Received, handles_records};
+use crate::experiment::ClientKind;
 use crate::node::TopicPartition;
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::view::{GroupView, Status};
@@ -42,6 +43,37 @@ impl<'a> Observer<'a> {
         });
         let Some(member) = member else { return history.assigned.clone() };
         member.assignment.iter().filter(|partition| !history.revoked.contains(partition)).cloned().collect()
+    }
+
+    /// In each partition of its assignment. A consumer that has crashed has none.
+    pub fn positions(&self, client: usize) -> Vec<(TopicPartition, i64)> {
+        let kind = self.snapshot.lab.experiment().clients.get(client).map(|client| client.kind);
+        let reads = kind == Some(ClientKind::Consumer) && self.client_status(client) != Status::Crashed;
+        let Some(history) = self.history.clients.get(client).filter(|_| reads) else { return Vec::new() };
+        let position = |partition| history.positions.get(&partition).map(|offset| (partition, *offset));
+        self.assignment(client).into_iter().filter_map(position).collect()
+    }
+
+    /// The deleted offsets that its position has passed, and that neither it nor a member of its group has received.
+    pub fn missed(&self, client: usize) -> Vec<Missed> {
+        let passed = self.history.clients.get(client).map_or(&[][..], |history| &history.records.missed);
+        if passed.is_empty() {
+            return Vec::new();
+        }
+        let group = |client| self.config(client).remove("group.id");
+        let is_reader = |other: &usize| *other == client || group(client).is_some_and(|id| group(*other) == Some(id));
+        let readers: Vec<_> = (0..self.history.clients.len()).filter(is_reader).collect();
+        let unread = |missed: &Missed| {
+            let has_received = |offset| {
+                readers
+                    .iter()
+                    .any(|reader| self.history.clients[*reader].records.has_received(&missed.partition, offset))
+            };
+            // A position is at or before the first offset that was never received.
+            let first = missed.offsets.clone().find(|offset| !has_received(*offset))?;
+            Some(Missed { offsets: first..missed.offsets.end, ..missed.clone() })
+        };
+        passed.iter().filter_map(unread).collect()
     }
 
     /// In the order of processing, with skipped records where they would have been. `None` without `handle`.

@@ -91,6 +91,10 @@ why_kinds! {
     ShareStateLoaded = "share-state-loaded",
     /// a: offset.
     StartOffsetReset = "start-offset-reset",
+    /// a: the new log start offset.
+    Deleted = "deleted",
+    /// a: offset.
+    PositionReset = "position-reset",
 }
 
 /// One link: the effect first, its causes after it.
@@ -140,6 +144,8 @@ impl LinkEvent {
             }
             Self::AbortMarker { offset } => (Kind::AbortMarker, optional("offset", offset), UNUSED),
             Self::StartOffsetReset { offset } => (Kind::StartOffsetReset, optional("offset", offset), UNUSED),
+            Self::Deleted { log_start_offset } => (Kind::Deleted, optional("offset", log_start_offset), UNUSED),
+            Self::PositionReset { offset } => (Kind::PositionReset, optional("offset", offset), UNUSED),
             Self::OffsetReset { offset } => (Kind::OffsetReset, optional("offset", offset.unwrap_or(-1)), UNUSED),
             Self::Committed { committed_offset } => {
                 (Kind::Committed, named("committedOffset", committed_offset), UNUSED)

@@ -54,6 +54,11 @@ impl Samples {
 }
 
 impl Run {
+    /// Those of the first `ordinal` events, oldest first.
+    pub(in crate::view) fn samples_before(&self, ordinal: u64) -> impl DoubleEndedIterator<Item = &Sample> {
+        self.samples.0.iter().filter(move |sample| sample.event < ordinal)
+    }
+
     /// The last sample at or before `us`, or else the oldest.
     pub(in crate::view) fn sample(&self, us: i64) -> Option<&Sample> {
         let samples = &self.samples.0;

@@ -4,10 +4,12 @@ use super::TopicFilter;
 use super::elision::{Interest, elide, narrower, shared_mark};
 use super::types::{
     ClientView, ListItem, NetworkFault, NetworkView, RecordList, RecordMark, RecordView, SceneOptions, Status,
+    ThreadView,
 };
 use crate::experiment::ClientKind;
 use crate::node::{ConsumerRecord, TopicPartition};
 use crate::ordered::BTreeMap;
+use crate::runner::Thread;
 use crate::sim::WriteId;
 use crate::view::observer::consumption::Consumed;
 use crate::view::observer::history::{ClientHistory, OlderRecords, Processed, Received, Send, SendState, Sender, acks};
@@ -218,13 +220,14 @@ fn received(observer: &Observer<'_>, sender: Sender, received: Vec<&Received>, l
     list(&marked.collect::<Vec<_>>(), limits, |record| received_view(observer, record))
 }
 
-fn threads(observer: &Observer<'_>, client: usize) -> Vec<RecordList> {
+fn threads(observer: &Observer<'_>, client: usize) -> Vec<ThreadView> {
     let view = |record: &&ConsumerRecord| received_view(observer, &Received::new(record));
-    let thread = |records: Vec<_>| {
+    let thread = |Thread { records, percent }| {
         let unmarked: Vec<_> = records.into_iter().map(|record| (record, None)).collect();
-        list(&unmarked, THREAD_LIMITS, view)
+        ThreadView { records: list(&unmarked, THREAD_LIMITS, view), percent }
     };
-    observer.snapshot.lab.programs().records_by_thread(client).into_iter().take(THREADS_MAX).map(thread).collect()
+    let lab = observer.snapshot.lab;
+    lab.programs().worker_threads(client, lab.world().now()).into_iter().take(THREADS_MAX).map(thread).collect()
 }
 
 fn processed(observer: &Observer<'_>, consumed: Vec<Consumed<'_>>, limits: ListLimits) -> RecordList {

@@ -3,24 +3,30 @@
 mod clients;
 mod elision;
 mod partitions;
+mod quorum;
 mod real_clients;
 pub(super) mod shares;
 pub(super) mod types;
 
+use self::partitions::Partitions;
 use self::types::{
-    ExpiringSession, NodeView, Outcome, OutputLine, Reading, ReadingValue, Scene, SceneOptions, Status, Totals,
+    ExpiringSession, LagChart, NodeView, Outcome, OutputLine, Reading, ReadingValue, Scene, SceneOptions, Status,
+    Totals,
 };
 use super::narration::{format_value, with_labels};
 use super::observer::Observer;
 use super::observer::consumption::Consumed;
 use super::observer::history::{OlderRecords, client_of, node_of};
-use super::{Snapshot, state};
+use super::{GroupView, Snapshot, state};
 use crate::config::broker_key;
-use crate::experiment::{ClientKind, Presentation, Role, Text};
+use crate::experiment::{ClientKind, Detail, Presentation, Role, Text};
 use crate::node::Duration;
 use crate::script::expression::{Expr, Value};
 
 const OUTPUT_LINES_MAX: usize = 200;
+
+/// Half a minute.
+const LAG_POINTS_MAX: usize = 60;
 
 /// A heartbeat that is later than this counts as overdue.
 const HEARTBEAT_DELAY_MAX: Duration = Duration::from_ms(500);
@@ -43,7 +49,8 @@ impl Snapshot<'_> {
         let older = output.len().saturating_sub(OUTPUT_LINES_MAX);
         Scene {
             nodes: observer.nodes(),
-            partitions: partitions::partitions(&observer, &names, &is_drawn, options),
+            partitions: Partitions { observer: &observer, presentation, clients: &clients, options }
+                .all(&names, &is_drawn),
             clients: clients
                 .into_iter()
                 .filter_map(|client| clients::client(&observer, client, &is_on_cards, options))
@@ -62,6 +69,8 @@ impl Snapshot<'_> {
                 .map(|bar| observer.reading(presentation, &bar.label, &bar.is, &bar.unit, false))
                 .collect(),
             totals,
+            voters: if presentation.shows(Detail::Quorum) { quorum::voters(self.lab) } else { Vec::new() },
+            lag_charts: if presentation.shows(Detail::LagChart) { observer.lag_charts() } else { Vec::new() },
         }
     }
 
@@ -105,6 +114,15 @@ impl Observer<'_> {
         programs.owner_of(client) != client
             && matches!(self.client_status(client), Status::Closed | Status::Crashed)
             && (client + 1..clients.len()).any(is_successor)
+    }
+
+    fn lag_charts(&self) -> Vec<LagChart> {
+        let chart = |group: &GroupView| {
+            let mut points: Vec<_> = self.snapshot.lag_samples(&group.id).rev().take(LAG_POINTS_MAX).collect();
+            points.reverse();
+            LagChart { group: group.id.clone(), points }
+        };
+        self.groups().iter().map(chart).collect()
     }
 
     fn nodes(&self) -> Vec<NodeView> {
@@ -191,6 +209,7 @@ impl Observer<'_> {
             processed: consumed.len() - skipped + older(|older| older.processed),
             skipped,
             repeated: repeated.count() + older(|older| older.repeated),
+            missed: drawn.iter().flat_map(|client| self.missed(*client)).map(|missed| missed.offsets.count()).sum(),
             lag: offsets.filter_map(|offset| offset.lag).reduce(i64::saturating_add),
         }
     }

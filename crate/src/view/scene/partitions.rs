@@ -6,9 +6,10 @@ use bytes::Bytes;
 
 use super::elision::{Interest, elide, narrower, shared_mark};
 use super::types::{
-    BatchView, Column, PartitionView, ReassignmentView, RecordMark, RecordView, ReplicaView, SceneOptions,
+    BatchView, Column, PartitionView, PositionView, ReassignmentView, RecordMark, RecordView, ReplicaView, SceneOptions,
 };
 use super::{TopicFilter, shares};
+use crate::experiment::{Detail, Presentation};
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
 use crate::record::{Batch, add_to_sequence};
@@ -34,74 +35,116 @@ pub(super) fn names(snapshot: &Snapshot<'_>) -> Vec<TopicPartition> {
     names
 }
 
-/// The partitions of the drawn topics.
-pub(super) fn partitions(
-    observer: &Observer<'_>,
-    names: &[TopicPartition],
-    is_drawn: TopicFilter<'_>,
-    options: &SceneOptions,
-) -> Vec<PartitionView> {
-    let drawn = names.iter().enumerate().filter(|(_, name)| is_drawn(&name.topic));
-    drawn.filter_map(|(index, name)| partition(observer, index, name, options)).collect()
+/// What the partitions of a scene are made from.
+pub(super) struct Partitions<'a, 'b> {
+    pub observer: &'a Observer<'b>,
+    pub presentation: &'a Presentation,
+    /// Those that are drawn.
+    pub clients: &'a [usize],
+    pub options: &'a SceneOptions,
 }
 
-fn partition(
-    observer: &Observer<'_>,
-    index: usize,
-    name: &TopicPartition,
-    options: &SceneOptions,
-) -> Option<PartitionView> {
-    let (logs, history) = (observer.logs(), observer.history.partitions.get(name)?);
-    let log = logs.partitions.get(name)?;
-    let entries_of = |replica| if options.without_cells { Vec::new() } else { log.entries_of(logs, replica, history) };
-    let entries: Vec<_> = log.replicas.iter().map(entries_of).collect();
-    let last_stable_offset = last_stable_offset(observer, name, log, history);
-
-    let offsets = observer.groups().iter().flat_map(|group| &group.offsets);
-    let committed = offsets.filter(|offset| offset.partition == *name).filter_map(|offset| offset.committed);
-    let of_replicas = log.replicas.iter().flat_map(|replica| [replica.high_watermark, replica.end, replica.start]);
-    let boundaries = [log.reference().high_watermark].into_iter().chain(last_stable_offset).chain(committed);
-    let shares = shares::of_partition(observer, name, log.reference().high_watermark);
-    let mut interest = Interest {
-        opened: options.around.filter(|around| around.partition == index).map(|around| around.offset),
-        runs: Vec::new(),
-        first_cell: log.shown_from,
-        boundaries: boundaries
-            .chain(shares::notable_offsets(&shares).take(options.columns))
-            .chain(of_replicas)
-            .collect(),
-    };
-    for entries in &entries {
-        // The records that compaction has kept matter more than the offsets that it has removed.
-        let marks = entries.iter().filter(|entry| entry.mark != Some(RecordMark::Compacted));
-        interest.add_marks(marks.map(|entry| (entry.offset, entry.mark)));
+impl Partitions<'_, '_> {
+    /// Those of the drawn topics.
+    pub fn all(&self, names: &[TopicPartition], is_drawn: TopicFilter<'_>) -> Vec<PartitionView> {
+        let mut positions: BTreeMap<TopicPartition, Vec<PositionView>> = BTreeMap::new();
+        for client in self.clients.iter().filter(|_| self.presentation.shows(Detail::Positions)) {
+            for (partition, offset) in self.observer.positions(*client) {
+                let client = self.observer.snapshot.lab.experiment().clients[*client].name.clone();
+                positions.entry(partition).or_default().push(PositionView { client, offset });
+            }
+        }
+        let drawn = names.iter().enumerate().filter(|(_, name)| is_drawn(&name.topic));
+        drawn.filter_map(|(index, name)| self.one(index, name, positions.remove(name).unwrap_or_default())).collect()
     }
-    let start = log.replicas.iter().map(|replica| replica.start).min()?;
-    let end = log.replicas.iter().map(|replica| replica.end).max()?;
-    let elide_to = |width| columns(start..end, width, &interest);
-    let columns = if options.without_cells { Vec::new() } else { elide_to(options.columns) };
 
-    let mut decoded = DecodedBatches::new();
-    let replicas = log.replicas.iter().zip(&entries);
-    let replicas = replicas.map(|(log, entries)| replica(name, log, entries, &columns, &mut decoded)).collect();
-    let leadership = log.metadata.leadership.clone();
-    let (adding, removing) = (log.metadata.adding.clone(), log.metadata.removing.clone());
-    Some(PartitionView {
-        index,
-        topic: name.topic.clone(),
-        partition: name.partition,
-        leader: leadership.leader,
-        leader_epoch: leadership.leader_epoch,
-        isr: leadership.isr,
-        elr: leadership.elr,
-        min_isr: log.metadata.min_isr,
-        reassignment: (!adding.is_empty() || !removing.is_empty()).then_some(ReassignmentView { adding, removing }),
-        columns: columns.iter().map(|column| Column { from: column.start, to: column.end }).collect(),
-        last_stable_offset,
-        replicas,
-        shares,
-        narrower: options.is_narrowable.then(|| narrower(&columns, elide_to)).flatten(),
-    })
+    fn one(&self, index: usize, name: &TopicPartition, positions: Vec<PositionView>) -> Option<PartitionView> {
+        let Partitions { observer, options, .. } = *self;
+        let (logs, history) = (observer.logs(), observer.history.partitions.get(name)?);
+        let log = logs.partitions.get(name)?;
+        let entries_of =
+            |replica| if options.without_cells { Vec::new() } else { log.entries_of(logs, replica, history) };
+        let entries: Vec<_> = log.replicas.iter().map(entries_of).collect();
+        let last_stable_offset = last_stable_offset(observer, name, log, history);
+
+        let offsets = observer.groups().iter().flat_map(|group| &group.offsets);
+        let committed = offsets.filter(|offset| offset.partition == *name).filter_map(|offset| offset.committed);
+        let of_replicas = log.replicas.iter().flat_map(|replica| [replica.high_watermark, replica.end, replica.start]);
+        let boundaries = [log.reference().high_watermark].into_iter().chain(last_stable_offset).chain(committed);
+        let boundaries = boundaries.chain(positions.iter().map(|position| position.offset));
+        let shares = shares::of_partition(observer, name, log.reference().high_watermark);
+        let mut interest = Interest {
+            opened: options.around.filter(|around| around.partition == index).map(|around| around.offset),
+            runs: Vec::new(),
+            first_cell: log.shown_from,
+            boundaries: boundaries
+                .chain(shares::notable_offsets(&shares).take(options.columns))
+                .chain(of_replicas)
+                .collect(),
+        };
+        for entries in &entries {
+            // The records that compaction has kept matter more than the offsets that it has removed.
+            let marks = entries.iter().filter(|entry| entry.mark != Some(RecordMark::Compacted));
+            interest.add_marks(marks.map(|entry| (entry.offset, entry.mark)));
+        }
+        let missed = self.clients.iter().flat_map(|client| observer.missed(*client));
+        let missed: Vec<_> = missed.filter(|missed| missed.partition == *name).map(|missed| missed.offsets).collect();
+        interest.runs.extend(missed.iter().map(|offsets| (offsets.clone(), RecordMark::Missed)));
+        let starts = log.replicas.iter().map(|replica| replica.start);
+        let start = starts.chain(missed.iter().map(|offsets| offsets.start)).min()?;
+        let end = log.replicas.iter().map(|replica| replica.end).max()?;
+        let elide_to = |width| columns(start..end, width, &interest);
+        let columns = if options.without_cells { Vec::new() } else { elide_to(options.columns) };
+
+        let mut decoded = DecodedBatches::new();
+        let replicas = log.replicas.iter().zip(&entries);
+        let mut replicas: Vec<_> =
+            replicas.map(|(log, entries)| replica(name, log, entries, &columns, &mut decoded)).collect();
+        if let Some(reference) = replicas.iter_mut().find(|replica| replica.node == log.reference().node) {
+            self.mark_missed(name, reference, &columns, &missed);
+        }
+        let leadership = log.metadata.leadership.clone();
+        let (adding, removing) = (log.metadata.adding.clone(), log.metadata.removing.clone());
+        Some(PartitionView {
+            index,
+            topic: name.topic.clone(),
+            partition: name.partition,
+            leader: leadership.leader,
+            leader_epoch: leadership.leader_epoch,
+            isr: leadership.isr,
+            elr: leadership.elr,
+            min_isr: log.metadata.min_isr,
+            reassignment: (!adding.is_empty() || !removing.is_empty()).then_some(ReassignmentView { adding, removing }),
+            columns: columns.iter().map(|column| Column { from: column.start, to: column.end }).collect(),
+            last_stable_offset,
+            replicas,
+            shares,
+            positions,
+            rejection: history.rejection.filter(|_| self.presentation.shows(Detail::SequenceNumbers)),
+            narrower: options.is_narrowable.then(|| narrower(&columns, elide_to)).flatten(),
+        })
+    }
+
+    /// The log no longer has these records, so their texts are those of their sends.
+    fn mark_missed(&self, name: &TopicPartition, log: &mut ReplicaView, columns: &[Range<i64>], missed: &[Range<i64>]) {
+        let is_missed = |column: &Range<i64>| missed.iter().any(|of| of.start <= column.start && column.end <= of.end);
+        for (index, column) in columns.iter().enumerate().filter(|(_, column)| is_missed(column)) {
+            if column.end - column.start > 1 {
+                log.gap_marks[index] = Some(RecordMark::Missed);
+                continue;
+            }
+            let send = self.observer.history.send_in_replica(name, log.node, column.start);
+            log.cells[index] = Some(RecordView {
+                record: send.map(|send| send.id),
+                key: send.and_then(|send| send.key.as_deref()).map(display_text),
+                value: send.and_then(|send| send.value.as_deref()).map(value_text),
+                partition: Some(name.clone()),
+                offset: Some(column.start),
+                mark: Some(RecordMark::Missed),
+                batch: None,
+            });
+        }
+    }
 }
 
 /// `None` unless the log has transactional data.

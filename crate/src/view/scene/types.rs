@@ -2,9 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::quorum::VoterView;
 use super::shares::ShareView;
 use crate::experiment::{ClientKind, Text};
 use crate::node::TopicPartition;
+use crate::view::observer::history::Rejection;
 use crate::view::{GroupView, RowView, TransactionView};
 
 /// How much a scene shows.
@@ -61,6 +63,38 @@ pub struct Scene {
     pub counters: Vec<Reading>,
     pub bars: Vec<Reading>,
     pub totals: Totals,
+    /// Empty unless the lesson shows them; likewise `lag_charts`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    pub(crate) voters: Vec<VoterView>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    pub(crate) lag_charts: Vec<LagChart>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub(crate) struct LagChart {
+    pub group: String,
+    /// The newest instants in microseconds, each with its lag.
+    pub points: Vec<(i64, i64)>,
+}
+
+/// The offset that a consumer reads next.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub(crate) struct PositionView {
+    pub client: String,
+    pub offset: i64,
+}
+
+/// The unfinished records of a worker thread.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub(crate) struct ThreadView {
+    pub records: RecordList,
+    /// How much of the first record's time has passed.
+    pub percent: u8,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -126,6 +160,8 @@ pub struct Totals {
     pub processed: usize,
     pub skipped: usize,
     pub repeated: usize,
+    /// Deleted before they were read.
+    pub(crate) missed: usize,
     /// Of all groups. `None` until one has committed an offset.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lag: Option<i64>,
@@ -196,7 +232,7 @@ pub struct PartitionView {
     pub min_isr: usize,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reassignment: Option<ReassignmentView>,
-    /// Ascending, from the lowest log start offset to the highest log end offset of all replicas.
+    /// Ascending, from the lowest log start offset or missed record to the highest log end offset of all replicas.
     pub columns: Vec<Column>,
     /// Only once the log has transactional data.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -206,6 +242,13 @@ pub struct PartitionView {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub shares: Vec<ShareView>,
+    /// Of the drawn consumers that read it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    pub(crate) positions: Vec<PositionView>,
+    /// The last batch that its sequence number kept out of the log, if the lesson shows those.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) rejection: Option<Rejection>,
     /// In a storyboard, for each smaller number of columns from 4 on: the indices of those that start a cell or a gap.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub narrower: Option<Vec<Vec<usize>>>,
@@ -312,6 +355,8 @@ pub enum RecordMark {
     Compacted,
     /// A real client has fetched this offset before.
     FetchedAgain,
+    /// Deleted before a consumer that was reading the partition had received it.
+    Missed,
 }
 
 /// A list of records, shortened with gaps.
@@ -390,10 +435,10 @@ pub struct ClientView {
     /// If the program has `handle`. Skipped records are listed in place.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub processed: Option<RecordList>,
-    /// The unfinished records of each of its first worker threads.
+    /// Its first worker threads.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
-    pub(crate) threads: Vec<RecordList>,
+    pub(crate) threads: Vec<ThreadView>,
     pub assignment: Vec<TopicPartition>,
     pub uncommitted_rows: Vec<RowView>,
     /// The last exception or retried error, until the next success.

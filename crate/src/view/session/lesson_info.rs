@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::journal::config;
 use super::{Session, SessionError};
-use crate::experiment::{ADMIN, Ask, CellText, Client, ClientKind, Tab, Text};
+use crate::experiment::{ADMIN, Ask, CellText, Client, ClientKind, Detail, Tab, Text};
 use crate::message::Message;
 use crate::ordered::BTreeMap;
 use crate::script::program::plugins::Does;
@@ -30,6 +30,7 @@ pub struct LessonInfo {
     pub knobs: Vec<KnobInfo>,
     pub view: Tab,
     pub cells: CellText,
+    details: Vec<Detail>,
     /// 0 unless the run is scripted.
     pub step_count: usize,
     /// False once the journal has anything but knobs.
@@ -64,6 +65,9 @@ pub struct KnobInfo {
     pub label: Option<Text>,
     pub values: Vec<KnobValueInfo>,
     pub default: String,
+    /// The value that the last step offers.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    suggested: Option<String>,
     pub value: String,
 }
 
@@ -159,6 +163,7 @@ impl Session {
                 .map(|of| KnobValueInfo { value: of.value.clone(), label: of.label.clone() })
                 .collect(),
             default: knob.default.clone(),
+            suggested: knob.suggested.clone(),
             value: journal.knobs.get(&knob.name).unwrap_or(&knob.default).clone(),
         });
         let clients = experiment.clients.iter().filter(|client| client.name != ADMIN);
@@ -173,6 +178,7 @@ impl Session {
             knobs: knobs.collect(),
             view: presentation.view,
             cells: presentation.cells,
+            details: presentation.details.clone(),
             step_count: if journal.is_scripted() { presentation.steps.len() } else { 0 },
             scripted: journal.is_scripted(),
             opening: (opening.at.0 > 0 || !opening.asks.is_empty()).then(|| OpeningInfo {

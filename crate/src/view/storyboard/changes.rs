@@ -2,6 +2,7 @@
 
 use super::StepEvents;
 use super::messages::Arrival;
+use crate::experiment::Detail;
 use crate::node::Note;
 use crate::ordered::BTreeMap;
 use crate::view::{Mark, MarkKind};
@@ -31,6 +32,8 @@ pub(super) enum ChangeKind {
     Leadership,
     /// Retention or compaction.
     Cleanup,
+    /// A controller starts, wins or learns of an election.
+    Election,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -79,6 +82,10 @@ pub(super) fn of(events: &StepEvents<'_>, arrivals: &[Arrival]) -> Vec<Change> {
         };
         if event.notes().any(cleans) {
             add(event.id.ordinal, ChangeKind::Cleanup, Importance::Result);
+        }
+        let elects = |note: &Note| matches!(note, Note::QuorumLeader { .. });
+        if events.presentation.shows(Detail::Quorum) && event.notes().any(elects) {
+            add(event.id.ordinal, ChangeKind::Election, Importance::Result);
         }
     }
     changes.into_values().collect()

@@ -6,6 +6,7 @@ use serde::Serialize;
 
 use super::StepEvents;
 use super::changes::Importance;
+use crate::experiment::Detail;
 use crate::node::{EffectKind, Note, Reply};
 use crate::sim::{EventKind, WriteId};
 use crate::sorting::SharedSort;
@@ -43,6 +44,8 @@ pub struct ShotMessage {
     pub is_lost: bool,
     /// It has reached the socket of a paused broker.
     pub is_unread: bool,
+    /// Its API is outside the lesson's focus, and it has neither records nor an error.
+    pub(crate) is_background: bool,
 }
 
 impl ShotMessage {
@@ -127,6 +130,7 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
             error_of(events, frame).map(|_| Importance::Disruption)
         }
         (ApiKey::SHARE_FETCH, false) => None,
+        (ApiKey::VOTE, _) if events.presentation.shows(Detail::Quorum) => Some(Importance::Progress),
         (ApiKey::FETCH, false) => {
             // A fetch of an internal topic can complete a coordinator's write, and thereby an append.
             let is_append =
@@ -162,6 +166,7 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
         error,
         is_lost,
         is_unread: buffered.is_some(),
+        is_background: false,
     };
     let history = events.run.frontier_snapshot().history;
     let sends = fetched.or_else(|| Some(shared?.sends(events.run))).unwrap_or_else(|| produced(events, frame));
@@ -177,6 +182,7 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
             ..RecordView::default()
         });
     }
+    message.is_background = !in_focus && !is_lost && error.is_none() && message.records.is_empty();
     let importance = match error {
         Some(_) => Importance::Disruption,
         None if message.records.is_empty() && !has_effect => importance,

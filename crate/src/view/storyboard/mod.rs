@@ -167,9 +167,9 @@ fn place_session_waits(shots: &mut [Shot]) {
     }
 }
 
-/// The scene without what only the Code tab shows.
+/// The scene without what only the Code tab shows, and what changes with time alone.
 fn visible(scene: &Scene) -> Scene {
-    let mut scene = scene.clone();
+    let mut scene = Scene { lag_charts: Vec::new(), ..scene.clone() };
     for client in &mut scene.clients {
         // The cluster view quotes the program of a consumer that processes records.
         (client.blocked, client.line) = (false, client.line.filter(|_| client.processed.is_some()));

@@ -31,6 +31,7 @@ pub enum Anomaly {
     Duplicate,
     Reordered,
     Skipped,
+    Missed,
 }
 
 /// What let a fault affect a record. A `leader` is the node id of the broker that was elected without the record.
@@ -88,6 +89,8 @@ pub enum WhyReason {
     ProcessedTwice,
     /// The group committed its offset although it was not processed.
     CommittedEarly { is_automatic: bool, is_auto_commit_on: bool },
+    /// The log start offset passed it before the consumer did: by retention, or at an administrator's request.
+    DeletedUnread { is_retention: bool },
     // --- real clients ---
     /// The producer sent its retry to another partition, where idempotence cannot detect it.
     RetriedElsewhere,

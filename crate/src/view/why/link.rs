@@ -95,7 +95,14 @@ pub(crate) enum LinkEvent {
     WillTruncate {
         log_end_offset: i64,
     },
+    Deleted {
+        log_start_offset: i64,
+    },
     // --- consumers ---
+    /// It moved past deleted offsets.
+    PositionReset {
+        offset: i64,
+    },
     Polled,
     Processed,
     Committed {

@@ -4,6 +4,7 @@ mod cause;
 mod deliveries;
 mod link;
 mod loss;
+mod missed;
 mod past;
 mod requests;
 mod shares;
@@ -102,6 +103,7 @@ fn diagnose(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
         Some(Anomaly::Skipped) => {
             consumers.filter(is_named).find_map(|client| deliveries::skipped(past, client, query))
         }
+        Some(Anomaly::Missed) => consumers.filter(is_named).find_map(|client| missed::explain(past, client, query)),
         Some(Anomaly::Lost) | None => {
             let send = send?;
             match past.observer.logs().presence(send.id)? {

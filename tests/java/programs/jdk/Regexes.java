@@ -30,5 +30,6 @@ public class Regexes extends Checks {
         for (m.reset("a=1 b=2."); m.find(); ) m.appendReplacement(out, Matcher.quoteReplacement("$" + m.group(2)));
         row(m.appendTail(out), "a.\\Eb".split(Pattern.quote(".\\E")), Pattern.matches("orders-.*", "orders-eu"));
         row(m.replaceAll(match -> match.group(1).toUpperCase()), m.find(0), m.start("key"), m.end("key"));
+        row("a, ".repeat(8000).split(", ").length, "aaab".split("aa"), "a]}b".replaceAll("]}", "$0$0"));
     }
 }

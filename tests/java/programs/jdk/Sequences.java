@@ -62,6 +62,11 @@ public class Sequences extends Checks {
         row(ints, Arrays.deepHashCode(new int[][] {ints}), new StringJoiner("-", "<", ">").add("a").add(null));
         show(() -> Arrays.copyOfRange(ints, 3, 2), () -> Arrays.copyOf(ints, -1), () -> Arrays.copyOf(words, -1),
             () -> { Arrays.fill(ints, 1, 9, 0); return 0; }, () -> Arrays.stream(ints, 1, 9), () -> Arrays.stream(ints, 2, 1));
+        Queue<Integer> latest = new LinkedList<>() {
+            public boolean add(Integer e) { if (size() == 2) remove(); return super.add(e); }
+        };
+        for (int i = 0; i < 4; i++) latest.offer(i);
+        print(latest);
     }
 
     static int history(int steps, Case step) {

@@ -41,6 +41,9 @@ public class Times extends Checks {
         row(Duration.ofHours(1).dividedBy(Duration.ofSeconds(7)), base.plus(Duration.ofDays(1)));
         dates(base);
         legacyDates();
+        Calendar one = Calendar.getInstance(), same = Calendar.getInstance();
+        same.setTime(one.getTime());
+        print(new HashSet<>(List.of(one, same)).size());
     }
 
     static final String PATTERN = "y yy YYYY M MM MMM MMMM d dd D E EEEE a H HH h hh m mm s ss S SSS XXX Z 'at' '' 年";

@@ -68,7 +68,7 @@ public class Groups extends Checks {
         try (var consumer = member("groups-classic", "enable.auto.commit", true, "auto.commit.interval.ms", 600_000,
             "interceptor.classes", List.of(Auditor.class))) {
             print(consumer.committed(Set.of(partition)));
-            consumer.subscribe(java.util.regex.Pattern.compile("groups-o.*"));
+            consumer.subscribe(java.util.regex.Pattern.compile("GROUPS-O.*", java.util.regex.Pattern.CASE_INSENSITIVE));
             print(read(consumer, 1).get(0).topic() + " " + consumer.subscription());
             fails(() -> consumer.assign(List.of(partition)));
         }

@@ -36,6 +36,18 @@ public class Initialization {
     static Object first() { return new Object() {}; }
     static Object second() { return new Object() { public String toString() { return new Object() {}.getClass().getName(); } }; }
 
+    static class Early {
+        Early() { print(this); }
+        private String pick(int value) { return "private"; }
+    }
+    static class Constants extends Early {
+        final int one = 1, two = one + 1;
+        String pick(long value) { return "own"; }
+        public String toString() {
+            return switch (2) { case (char) 1 -> "one"; case two -> "two " + two; default -> ""; };
+        }
+    }
+
     record Length(int value) { Length(String value) { this(value.length()); } }
     record Count(int... values) { Count {} }
 
@@ -54,5 +66,6 @@ public class Initialization {
         try { none.new Inner(); } catch (NullPointerException e) { print("no enclosing instance"); }
         print(first().getClass().getName() + " " + second().getClass().getName() + " " + second());
         print(new Length("abc") + " " + new Length(1) + " " + new Count(1, 2).values().length);
+        print(new Constants().pick(1));
     }
 }

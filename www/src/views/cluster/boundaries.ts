@@ -1,7 +1,7 @@
 // The offsets that are marked on a log, such as the high watermark, and where their labels go so that none overlap.
 
-import type { GroupView, PartitionView, ReplicaView } from "../../engine/index.js";
-import type { ClusterMessages } from "../../messages/cluster.js";
+import type { PartitionView, ReplicaView } from "../../engine/index.js";
+import type { Picture } from "./cluster-view.js";
 import { columnsOf, partitionName } from "./labels.js";
 
 export type BoundaryKind =
@@ -29,19 +29,18 @@ const BAR_GAP = 3;
 export function boundariesOf(
   partition: PartitionView,
   replica: ReplicaView,
-  groups: GroupView[],
-  text: ClusterMessages,
+  { scene: { groups }, details, text }: Picture,
 ): Boundary[] {
   const found: Boundary[] = [];
   const add = (kind: BoundaryKind, offset: number | undefined, name = text[kind]): void => {
     if (offset !== undefined) found.push({ kind, offset, label: `${name} ${offset}` });
   };
   if (replica.logStart > 0) add("logStartOffset", replica.logStart);
-  if (partition.replicas.length > 1) add("highWatermark", replica.highWatermark);
+  if (partition.replicas.length > 1 && details.includes("high-watermarks")) add("highWatermark", replica.highWatermark);
   if (replica.node !== partition.leader && partition.replicas.length > 1) return found;
   add("lastStableOffset", partition.lastStableOffset);
   for (const { id, offsets, protocol } of groups) {
-    if (protocol === "share") continue;
+    if (protocol === "share" || !details.includes("committed-offsets")) continue;
     const progress = offsets.find((offset) => partitionName(offset.partition) === partitionName(partition));
     add("committedOffset", progress?.committed, groups.length > 1 ? id : undefined);
     add("pendingOffset", progress?.pending);

@@ -3,13 +3,25 @@
 import { html, nothing, type TemplateResult } from "lit";
 
 import type { NodeView, PartitionView, ReplicaView, TransactionView } from "../../engine/index.js";
-import { cardHeader, cutPill, memberTone, pill, statusPill, troubleOf, type Tone } from "./card.js";
+import { icon } from "../../lab/icons.js";
+import {
+  cardAction,
+  cardHeader,
+  cutPeers,
+  cutPill,
+  memberTone,
+  pill,
+  statusPill,
+  troubleOf,
+  type Tone,
+} from "./card.js";
 import type { Picture } from "./cluster-view.js";
 import { partitionName, partitionNames } from "./labels.js";
 import { isTile } from "./layout.js";
 import { logStrip } from "./log-strip.js";
 import { pausedAt, readersOf } from "./readers.js";
 import { shape } from "./shapes.js";
+import { metadataLog, voterPill } from "./voters.js";
 
 type Role = "leader" | "inSync" | "eligible" | "outOfSync" | "adding" | "removing";
 const ROLE_TONES: Record<Role, Tone> = {
@@ -36,7 +48,7 @@ export function brokers(picture: Picture): TemplateResult {
     ({ broker, status }) => !broker && (hasQuorum || picture.live || status !== "running"),
   );
   return html`
-    ${picture.layout.tiles ? nothing : summaries(picture)}
+    ${picture.layout.tiles || !picture.details.includes("isr") ? nothing : summaries(picture)}
     ${nodes.filter(({ broker }) => broker).map((node) => nodeCard(node, hasQuorum, picture))}
     ${controllers.map((node) => nodeCard(node, hasQuorum, picture))}
     ${transactions.map((transaction) => transactionCard(transaction, picture))}
@@ -55,7 +67,7 @@ function summaries(picture: Picture): TemplateResult[] {
   return [...lines.values()].map((partitions) => summary(partitionNames(partitions), partitions[0], picture));
 }
 
-function summary(names: string, partition: PartitionView, { text }: Picture): TemplateResult {
+function summary(names: string, partition: PartitionView, { text, details }: Picture): TemplateResult {
   const { isr, elr, leader, leaderEpoch, minIsr } = partition;
   return html`<p class="summary">
     <b>${names}</b>
@@ -64,7 +76,7 @@ function summary(names: string, partition: PartitionView, { text }: Picture): Te
       >ISR [${isr.toSorted((a, b) => a - b).join(", ")}]</span
     >
     ${elr.length > 0 ? html`<span title=${text.terms.elr}>ELR [${elr.join(", ")}]</span>` : nothing}
-    <span title=${text.terms.leaderEpoch}>${text.leaderEpoch(leaderEpoch)}</span>
+    ${details.includes("epochs") ? html`<span title=${text.terms.leaderEpoch}>${text.leaderEpoch(leaderEpoch)}</span>` : nothing}
     ${minIsr > 1 ? html`<span>min ISR ${minIsr}</span>` : nothing}
   </p>`;
 }
@@ -97,14 +109,20 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
     ${scene.partitions.length === 0 ? html`<span class="note">${text.noTopics}</span>` : nothing}
     ${only?.role ? pill(text.roles[only.role], ROLE_TONES[only.role]) : nothing} ${statusPill(node.status, picture)}
     ${node.recoveredFrom && node.status === "running" ? pill(text.recovered(node.recoveredFrom), "plain") : nothing}
-    ${hasQuorum && node.activeController ? pill(text.activeController, "plain") : nothing}
-    ${cutPill(String(node.id), picture)}
+    ${hasQuorum && node.activeController ? pill(text.activeController, scene.voters ? "violet" : "plain") : nothing}
+    ${voterPill(node, picture)} ${cutPill(String(node.id), picture)}
   `;
+  const action = cardAction(String(node.id), picture);
   return html`<div
     class="card broker ${troubleOf(node.status)} ${only?.role === "leader" ? "leads" : ""}"
     data-shape=${shape.card(node.id)}
+    title=${action.title}
+    @click=${action.click}
   >
-    ${cardHeader(name, pills, { node: node.id }, picture)} ${expiringSession(node, picture)}
+    ${action.mark}
+    ${cutPeers(String(node.id), picture).length > 0 ? html`<span class="wire broken">${icon("close")}</span>` : nothing}
+    ${cardHeader("broker", name, pills, { node: node.id }, picture)} ${expiringSession(node, picture)}
+    ${metadataLog(node, picture)}
     ${logs.filter((log) => !tiled.includes(log)).map(({ partition, replica, role }) => (only ? logStrip(partition, replica, picture) : namedLog(partition, replica, role, picture)))}
     ${
       tiled.length > 0
@@ -117,11 +135,15 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
 }
 
 /** Until the controller fences a broker, that broker stays the leader and in the ISR. */
-function expiringSession({ expiringSession }: NodeView, { us, text }: Picture): TemplateResult | typeof nothing {
+function expiringSession(
+  { id, expiringSession }: NodeView,
+  { scene, us, text }: Picture,
+): TemplateResult | typeof nothing {
   if (!expiringSession) return nothing;
   const { untilUs, timeoutMs } = expiringSession;
+  const leads = scene.partitions.some(({ leader }) => leader === id);
   return html`<p class="session">
-    ${text.expiringSession(Math.ceil(Math.max(0, untilUs - us) / 1e6))}
+    ${text.expiringSession(Math.ceil(Math.max(0, untilUs - us) / 1e6), leads)}
     <code>broker.session.timeout.ms=${timeoutMs}</code>
   </p>`;
 }
@@ -186,12 +208,15 @@ function namedLog(
   </div>`;
 }
 
-function transactionCard({ id, state, producerId, producerEpoch }: TransactionView, { text }: Picture): TemplateResult {
+function transactionCard(
+  { id, state, producerId, producerEpoch }: TransactionView,
+  { text, details }: Picture,
+): TemplateResult {
   return html`<div class="card transaction">
     <header>
       <h3>${text.transaction(id)}</h3>
       ${pill(state, TRANSACTION_TONES[state] ?? "plain")}
     </header>
-    <p class="note" title=${text.terms.producerEpoch}>${text.producerEpoch(producerId, producerEpoch)}</p>
+    ${details.includes("epochs") ? html`<p class="note" title=${text.terms.producerEpoch}>${text.producerEpoch(producerId, producerEpoch)}</p>` : nothing}
   </div>`;
 }

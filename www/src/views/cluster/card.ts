@@ -4,7 +4,7 @@ import { html, nothing, type TemplateResult } from "lit";
 
 import { fixSpacing, labelWithName } from "../../client-labels.js";
 import type { ClientView, Scene, Status, Target } from "../../engine/index.js";
-import { opens } from "../../lab/commands.js";
+import { command, opens } from "../../lab/commands.js";
 import { icon } from "../../lab/icons.js";
 import type { Picture } from "./cluster-view.js";
 
@@ -12,9 +12,12 @@ export type Tone = "plain" | "accent" | "good" | "warn" | "bad" | "violet";
 
 const MEMBER_TONES: Tone[] = ["accent", "violet", "warn", "good"];
 
-/** The colour that links a group member to its partitions. */
-export function memberTone(member: ClientView, scene: Scene): Tone {
-  const members = scene.clients.filter(({ group }) => group !== undefined);
+/** The colour that links a consumer to its partitions and its cursors. */
+export function memberTone(member: ClientView, { clients }: Scene): Tone {
+  const members = [
+    ...clients.filter(({ group }) => group !== undefined),
+    ...clients.filter(({ group, role }) => group === undefined && role === "consumer"),
+  ];
   return MEMBER_TONES[members.indexOf(member) % MEMBER_TONES.length] ?? "accent";
 }
 
@@ -49,7 +52,17 @@ export function cutPill(name: string, picture: Picture): TemplateResult | typeof
 /** Whose card it is. */
 export type Card = { node: number } | { client: string };
 
+/** A click on a card that begins the next step plays it. The lab's main button does the same for the keyboard. */
+export function cardAction(card: string, { action }: Picture): { title: unknown; click: unknown; mark: unknown } {
+  if (!action?.cards.includes(card)) return { title: nothing, click: nothing, mark: nothing };
+  const click = ({ target }: Event): void => {
+    if (target instanceof Element && !target.closest("button, .record")) command(target, { do: "move", direction: 1 });
+  };
+  return { title: action.label, click, mark: html`<span class="cue">${icon("play")}</span>` };
+}
+
 export function cardHeader(
+  kind: "producer" | "broker" | "consumer",
   name: string,
   pills: TemplateResult,
   card: Card,
@@ -57,7 +70,7 @@ export function cardHeader(
 ): TemplateResult {
   const target: Target = "node" in card ? { kind: "brokers" } : { kind: "client", name: card.client };
   return html`<header>
-    <h3 title=${"client" in card ? labelWithName(card.client, labelOf) : name}>${name}</h3>
+    <h3 title=${"client" in card ? labelWithName(card.client, labelOf) : name}>${icon(kind)}${name}</h3>
     ${pills}
     <button
       class="more"

@@ -6,8 +6,10 @@ import type { ClientView, GroupView, RecordList, RecordView, RowView } from "../
 import { opens } from "../../lab/commands.js";
 import { icon } from "../../lab/icons.js";
 import type { ShareMessages } from "../../messages/shares.js";
-import { cardHeader, cutPeers, cutPill, memberTone, pill, statusPill, troubleOf } from "./card.js";
+import { cardAction, cardHeader, cutPeers, cutPill, memberTone, pill, statusPill, troubleOf } from "./card.js";
 import type { Picture } from "./cluster-view.js";
+import { keyClass } from "./keys.js";
+import { lagChart } from "./lag-chart.js";
 import { consumes, identity, partitionNames, recordLabel, shortLabel } from "./labels.js";
 import { shares } from "./load-shares.js";
 import { Hop } from "./motion.js";
@@ -98,47 +100,58 @@ function groupHeader(
   id: string,
   group: GroupView | undefined,
   ofShare: ShareMessages | undefined,
-  { text }: Picture,
+  picture: Picture,
 ): TemplateResult {
+  const { text, details } = picture;
   const lags = group?.offsets.flatMap(({ lag }) => lag ?? []) ?? [];
   const lag = lags.reduce((sum, value) => sum + value, 0);
   const rebalancing = group && !["stable", "empty", "dead"].includes(group.state.toLowerCase());
   return html`<header>
-    <h3 title=${id}>${(ofShare ?? text).group(id)}</h3>
-    ${lags.length > 0 ? pill(text.lag(lag), lag > 0 ? "warn" : "good", (ofShare ?? text.terms).lag) : nothing}
-    ${
-      rebalancing
-        ? pill(text.rebalancing, "warn")
-        : group && group.generation > 0 && !ofShare
-          ? html`<span class="note" title=${text.terms.generation}
-              >${text.generation(group.generation, group.protocol === "classic")}</span
-            >`
-          : nothing
-    }
-  </header>`;
+      <h3 title=${id}>${(ofShare ?? text).group(id)}</h3>
+      ${lags.length > 0 ? pill(text.lag(lag), lag > 0 ? "warn" : "good", (ofShare ?? text.terms).lag) : nothing}
+      ${
+        rebalancing
+          ? pill(text.rebalancing, "warn")
+          : group && group.generation > 0 && !ofShare && details.includes("epochs")
+            ? html`<span class="note" title=${text.terms.generation}
+                >${text.generation(group.generation, group.protocol === "classic")}</span
+              >`
+            : nothing
+      }
+    </header>
+    ${lagChart(id, lag, picture)}`;
 }
 
 function clientCard(client: ClientView, picture: Picture): TemplateResult {
   const { text } = picture;
   const { name, status, network, error, group, assignment } = client;
-  const isBroken = network?.fault === "lost" || cutPeers(name, picture).length > 0;
+  // A link that is cut to some brokers only is drawn at those.
+  const peers = cutPeers(name, picture);
+  const isIsolated = picture.scene.nodes.every(({ id, broker }) => !broker || peers.includes(String(id)));
+  const isBroken = network?.fault === "lost" || isIsolated;
+  const kind = consumes(client.role) ? "consumer" : "producer";
+  const action = cardAction(name, picture);
   const hasRecords =
     picture.live || picture.scene.totals.sent > 0 || picture.scene.clients.some(({ role }) => !consumes(role));
   const lists = hasRecords ? listsOf(client) : [];
   const formerGroup = isFormerMember(client, picture) ? group : undefined;
   const isOff = status !== "running";
   const pills = html`
+    ${picture.live || client.role === "admin" ? nothing : html`<span class="kind">${text.kinds[kind]}</span>`}
     ${status === "crashed" ? pill(text.clientCrashed, "bad") : statusPill(status, picture)}
     ${client.restarts > 0 && !troubleOf(status) ? pill(text.restarted, "accent") : nothing} ${cutPill(name, picture)}
   `;
   return html`<div
-    class="card client ${troubleOf(status)} ${status} ${client.real ? "real" : ""}"
+    class="card client ${kind} ${memberTone(client, picture.scene)} ${troubleOf(status)} ${status} ${client.real ? "real" : ""}"
     data-shape=${shape.card(name)}
+    title=${action.title}
+    @click=${action.click}
   >
+    ${action.mark}
     <span class="wire ${isBroken ? "broken" : network ? "held" : isOff ? "off" : ""}">
       ${icon(isBroken ? "close" : "arrow")}
     </span>
-    ${cardHeader(picture.labelOf(name), pills, { client: name }, picture)}
+    ${cardHeader(kind, picture.labelOf(name), pills, { client: name }, picture)}
     ${client.readCommitted ? html`<p class="note mono">read_committed</p>` : nothing}
     ${formerGroup === undefined ? nothing : html`<p class="note">${(shareText(client, picture) ?? text).notMember(formerGroup)}</p>`}
     ${
@@ -176,10 +189,18 @@ function recordList(client: ClientView, name: ListName, list: RecordList, pictur
 
 function threads(client: ClientView, picture: Picture): TemplateResult[] {
   return (client.threads ?? []).map(
-    (list, index) =>
+    ({ records, percent }, index) =>
       html`<div class="list thread">
         <span class="note">${picture.text.thread(index + 1)}</span>
-        <span class="chips">${chips(client, "thread", list, picture)}</span>
+        <span class="chips">${chips(client, "thread", records, picture)}</span>
+        ${
+          records.total > 0
+            ? html`<svg class="progress" height="4" role="img" aria-label="${percent}%">
+                <rect width="100%" height="4" rx="2" />
+                <rect class="done" width="${percent}%" height="4" rx="2" />
+              </svg>`
+            : nothing
+        }
       </div>`,
   );
 }
@@ -210,10 +231,11 @@ export function chips(
   });
 }
 
-function chip(record: RecordView, place: string, hop: Hop, { cells, scene, text }: Picture): TemplateResult {
+function chip(record: RecordView, place: string, hop: Hop, picture: Picture): TemplateResult {
+  const { cells, scene, text } = picture;
   const label = recordLabel(record, cells);
   return html`<button
-    class="record chip ${record.mark ?? ""}"
+    class="record chip ${record.mark ?? ""} ${keyClass(record, picture)}"
     tabindex="-1"
     aria-label=${record.mark ? `${label}, ${text.marks[record.mark]}` : label}
     data-shape=${shape.record(record)}
@@ -242,7 +264,7 @@ function databaseCard(committed: RowView[], uncommitted: RowView[], { text }: Pi
     </div>`;
   };
   return html`<div class="card database">
-    <header><h3>${text.database}</h3></header>
+    <header><h3>${icon("database")}${text.database}</h3></header>
     ${[...new Set(rows.map((row) => row.table))].map(table)}
   </div>`;
 }

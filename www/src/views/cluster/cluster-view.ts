@@ -3,30 +3,36 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { LabelOf } from "../../client-labels.js";
-import type { CellText, ClientView, Scene } from "../../engine/index.js";
+import { fixSpacing, type LabelOf } from "../../client-labels.js";
+import type { ClientView, LessonInfo, Scene } from "../../engine/index.js";
 import type { ClusterMessages } from "../../messages/cluster.js";
 import { boundariesOf } from "./boundaries.js";
 import { brokers } from "./brokers.js";
 import type { Card } from "./card.js";
 import { consumers, listsOf, producers } from "./clients.js";
-import { excerpt } from "./excerpt.js";
+import { backlogOf } from "./cursors.js";
+import { excerpt, excerptHeight } from "./excerpt.js";
 import { moveFocus } from "./focus.js";
 import { consumes } from "./labels.js";
 import { CLIENTS_WITH_ROOM, hasWorkers, isTile, type Layout } from "./layout.js";
 import { shares } from "./load-shares.js";
-import { cellState, leaderLogEnd, MARKER_SYMBOLS } from "./log-strip.js";
+import { cellState, leaderLogEnd, MARKER_SYMBOLS, sequenceOf } from "./log-strip.js";
 
 export interface Picture {
   scene: Scene;
   layout: Layout;
-  cells: CellText;
+  cells: LessonInfo["cells"];
+  details: LessonInfo["details"];
+  /** The keys that have a colour, in its order. */
+  keys: string[];
   text: ClusterMessages;
   labelOf: LabelOf;
   /** The scene's instant. */
   us: number;
   /** The program of the scene's one application, if it has one. */
   program?: string[];
+  /** The cards whose click plays the next step, and what that does. */
+  action?: { cards: string[]; label: string } | undefined;
   /** The controls that the playground adds to the cards. */
   live?: {
     openMenu(card: Card): (event: Event) => void;
@@ -52,6 +58,12 @@ export function clusterView(picture: Picture): TemplateResult {
     aria-label=${text.label}
     @keydown=${moveFocus}
   >
+    <svg
+      class="space"
+      width="1"
+      height=${Math.max(0, layout.spare - excerptHeight(picture)) / 2}
+      aria-hidden="true"
+    ></svg>
     <div class="flow">
       ${left.length > 0 ? html`<div class="side producers ${hasRight ? "" : "alone"}">${producers(left, picture)}</div>` : nothing}
       <div class="brokers">${brokers(picture)} ${excerpt(picture)}</div>
@@ -79,7 +91,10 @@ function legend(picture: Picture): TemplateResult {
   const missing = isBehind ? (["missing"] as const) : [];
   const states = new Set([...inLogs, ...inClients, ...missing].filter((state) => state !== undefined));
   const unlabelled = layout.labelLines > 0 ? [] : logs;
-  const bars = unlabelled.flatMap(({ partition, replica }) => boundariesOf(partition, replica, scene.groups, text));
+  const bars = unlabelled.flatMap(({ partition, replica }) => boundariesOf(partition, replica, picture));
+  const readers = new Set(logs.flatMap(({ partition }) => partition.positions ?? []).map(({ client }) => client));
+  const [reader] = readers.size === 1 ? [...readers].map(picture.labelOf) : [];
+  const hasSequences = logs.some(({ replica }) => replica.cells.some((cell) => cell && sequenceOf(cell, picture)));
   return html`<p class="legend">
     ${shares?.legend(picture)} ${layout.tiles ? html`<span>${text.tileLegend}</span>` : nothing}
     ${layout.followerTiles ? html`<span>${text.followerLegend}</span>` : nothing}
@@ -90,5 +105,9 @@ function legend(picture: Picture): TemplateResult {
         >`,
     )}
     ${[...new Set(bars.map(({ kind }) => kind))].map((kind) => html`<span><i class="bar ${kind}"></i>${text[kind]}</span>`)}
+    ${readers.size > 0 ? html`<span><i class="cursor" aria-hidden="true">▼</i>${fixSpacing(text.position(reader))}</span>` : nothing}
+    ${logs.some(({ partition, replica }) => backlogOf(partition, replica, picture)) ? html`<span><i class="backlog"></i>${text.backlog}</span>` : nothing}
+    ${hasSequences ? html`<span><b>#</b>${text.sequenceLegend}</span>` : nothing}
+    ${scene.voters ? html`<span>${text.metadataLegend}</span>` : nothing}
   </p>`;
 }

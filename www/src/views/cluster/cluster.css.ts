@@ -14,11 +14,16 @@ export const clusterStyles = css`
   .cluster p {
     margin: 0;
   }
+  /* It centres the brokers, and gives way to a taller column. Cards that grow then move nothing above or beside them. */
+  .space {
+    flex: 0 1 auto;
+    min-height: 0;
+  }
   .flow {
     display: flex;
-    align-items: center;
-    gap: 26px;
-    margin-top: auto;
+    flex: none;
+    align-items: flex-start;
+    gap: clamp(26px, 4.8cqw, 56px);
   }
   .side,
   .brokers,
@@ -46,11 +51,15 @@ export const clusterStyles = css`
   .brokers {
     flex: 1;
   }
+  /* Room for the messages between them. */
+  .brokers:only-child {
+    margin-left: 16px;
+  }
 
   .card {
     position: relative;
     padding: 5px 10px;
-    border: 1px solid var(--_line);
+    border: 1px solid var(--_lane);
     border-radius: 10px;
     background: var(--_bg);
     transition:
@@ -60,6 +69,57 @@ export const clusterStyles = css`
   .card.client,
   .card.database {
     padding-bottom: 8px;
+  }
+  .card.broker {
+    border-radius: 3px;
+  }
+  .card.producer {
+    border-radius: 4px 20px 20px 4px;
+  }
+  .card.consumer {
+    border-radius: 20px 4px 4px 20px;
+  }
+  .card.database {
+    padding-block: 10px 14px;
+    border-radius: 50% / 12px;
+  }
+  .card.transaction {
+    border-style: dotted;
+  }
+  .card h3 .icon {
+    display: inline-block;
+    width: 1.1em;
+    height: 1.1em;
+    margin-right: 0.35em;
+    color: var(--_soft);
+    stroke-width: 1.4;
+    vertical-align: -0.2em;
+  }
+  .card.consumer h3 .icon {
+    color: var(--tone);
+  }
+  .kind {
+    display: none;
+  }
+  .card:has(> .cue) {
+    box-shadow: 0 0 0 3px var(--_accent-fill);
+    cursor: pointer;
+  }
+  .card:has(> .cue):hover {
+    box-shadow: 0 0 0 3px var(--_accent);
+  }
+  .cue {
+    position: absolute;
+    top: -8px;
+    left: -8px;
+    padding: 3px;
+    border-radius: 50%;
+    background: var(--_accent);
+    color: var(--_on-accent);
+  }
+  .cue .icon {
+    width: 10px;
+    height: 10px;
   }
   .card.leads {
     border-color: var(--_accent);
@@ -106,6 +166,12 @@ export const clusterStyles = css`
     background: none;
     color: var(--_soft);
   }
+  /* In a lesson, a card's settings are not the subject. */
+  @media (hover: hover) {
+    .card:not(:hover) .more[tabindex="-1"]:not(:focus) {
+      opacity: 0;
+    }
+  }
   .note {
     color: var(--_soft);
     font-size: 12px;
@@ -138,6 +204,10 @@ export const clusterStyles = css`
   .violet {
     --tone: var(--_ack);
     --tone-fill: var(--_ack-fill);
+  }
+  .pill.plain {
+    --tone: var(--_soft);
+    --tone-fill: var(--_panel);
   }
   .pill {
     padding: 0 7px;
@@ -284,6 +354,24 @@ export const clusterStyles = css`
     --text: var(--_ink);
     --edge-style: solid;
   }
+  .key-1 {
+    --fill: var(--_key-1);
+  }
+  .key-2 {
+    --fill: var(--_key-2);
+  }
+  .key-3 {
+    --fill: var(--_key-3);
+  }
+  .key-4 {
+    --fill: var(--_key-4);
+  }
+  .key-5 {
+    --fill: var(--_key-5);
+  }
+  .cell.repeated {
+    --edge: var(--_warn);
+  }
   .cell.unreplicated,
   .chip.unreplicated {
     --fill: var(--_bg);
@@ -323,7 +411,7 @@ export const clusterStyles = css`
     --edge: transparent;
     --text: var(--_soft);
   }
-  .cluster :is(.lost, .skipped) {
+  .cluster :is(.lost, .skipped, .missed) {
     --fill: var(--_bg);
     --edge: var(--_lost);
     --text: var(--_lost);
@@ -335,10 +423,10 @@ export const clusterStyles = css`
     --text: var(--_soft);
   }
   /* Crossed out diagonally: a horizontal line would make a single letter unreadable. */
-  .cluster .chip:is(.lost, .skipped, .diverged, .aborted):not(.gap) {
+  .cluster .chip:is(.lost, .skipped, .missed, .diverged, .aborted):not(.gap) {
     position: relative;
   }
-  .cluster .chip:is(.lost, .skipped, .diverged, .aborted):not(.gap)::after {
+  .cluster .chip:is(.lost, .skipped, .missed, .diverged, .aborted):not(.gap)::after {
     content: "";
     position: absolute;
     inset: 0;
@@ -371,7 +459,7 @@ export const clusterStyles = css`
     --fill: var(--_bg);
     --edge: var(--_warn);
   }
-  .cluster :is(.open, .written, .diverged) {
+  .cluster :is(.open, .written, .diverged, .missed) {
     --edge-style: dashed;
     stroke-dasharray: 4 2;
   }
@@ -400,6 +488,9 @@ export const clusterStyles = css`
   .record.commit-marker text,
   .record.abort-marker text {
     font-size: 11px;
+  }
+  .record .sequence {
+    font-size: 10.5px;
   }
   .record text {
     fill: var(--text);
@@ -448,6 +539,72 @@ export const clusterStyles = css`
     min-height: 24px;
   }
 
+  .progress {
+    width: 100%;
+    margin-block: 2px;
+    fill: var(--_line);
+  }
+  .progress .done {
+    fill: var(--_accent);
+    transition: width 0.4s;
+  }
+  .metadata-log {
+    display: flex;
+    align-items: center;
+    gap: 2px;
+    height: 20px;
+  }
+  .metadata-log .note {
+    margin-right: 4px;
+  }
+  .metadata-log .chip {
+    min-width: 18px;
+    height: 16px;
+    padding: 0 2px;
+    border-radius: 2px;
+    font-size: 10.5px;
+    line-height: 14px;
+  }
+  .metadata-log .chip:not(.missing, .unreplicated) {
+    --fill: var(--_ack-fill);
+  }
+  .rejection {
+    color: var(--_warn);
+    font-size: 12.5px;
+    font-weight: 650;
+    line-height: 20px;
+  }
+  .lag-chart {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: flex-end;
+    gap: 0 6px;
+    width: 100%;
+    padding-inline: 5px;
+  }
+  .lag-chart path {
+    fill: var(--_warn-fill);
+    stroke: var(--_warn);
+    stroke-linejoin: round;
+  }
+  .lag-chart .note {
+    font-size: 11px;
+  }
+
+  .cursor {
+    fill: var(--tone);
+    color: var(--_accent);
+    font-style: normal;
+  }
+  .backlog {
+    fill: var(--_mark);
+  }
+  .legend .backlog {
+    width: 16px;
+    height: 16px;
+    border-radius: 3px;
+    background: var(--_mark);
+  }
   .highWatermark {
     color: var(--_accent);
   }
@@ -476,8 +633,8 @@ export const clusterStyles = css`
 
   .wire {
     position: absolute;
-    top: calc(50% - 9px);
-    right: -23px;
+    top: min(50% - 9px, 34px);
+    right: calc(clamp(26px, 4.8cqw, 56px) / -2 - 10px);
     color: var(--_accent);
     line-height: 0;
   }
@@ -487,10 +644,14 @@ export const clusterStyles = css`
   }
   .consumers .wire {
     right: auto;
-    left: -23px;
+    left: calc(clamp(26px, 4.8cqw, 56px) / -2 - 10px);
   }
-  .group .wire {
-    left: -29px;
+  .group .card .wire {
+    margin-left: -5px;
+  }
+  .cluster .broker .wire {
+    inset: calc(50% - 9px) auto auto -19px;
+    rotate: none;
   }
   .group > .wire {
     display: none;
@@ -636,7 +797,23 @@ export const clusterStyles = css`
       box-shadow: 0 2px 10px #1b22300d;
     }
     .huge .card h3 {
-      font-size: 15px;
+      font-size: 16px;
+    }
+    .huge .card h3 .icon {
+      display: block;
+      width: 40px;
+      height: 40px;
+      margin-bottom: 2px;
+      stroke-width: 1;
+    }
+    .huge .card header {
+      align-items: last baseline;
+      margin-bottom: 4px;
+    }
+    .huge .kind {
+      display: inline;
+      color: var(--_soft);
+      font-size: 12px;
     }
     .huge .more {
       top: 9px;
@@ -669,6 +846,13 @@ export const clusterStyles = css`
     }
     .flow > * {
       position: static;
+    }
+    .brokers,
+    .brokers:only-child {
+      margin-left: 18px;
+    }
+    .space {
+      max-height: 30px;
     }
     .side,
     .side.alone {
@@ -745,6 +929,7 @@ export const clusterStyles = css`
   }
   @media (prefers-reduced-motion: reduce) {
     .card,
+    .progress .done,
     .record rect {
       transition: none;
     }

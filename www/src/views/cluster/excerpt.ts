@@ -19,10 +19,21 @@ export function application({ clients }: Scene): ClientView | undefined {
   return found.length === 1 && found[0]?.group !== undefined ? found[0] : undefined;
 }
 
-export function excerpt({ scene, layout, program = [], text, labelOf }: Picture): TemplateResult | typeof nothing {
+/** How many lines are drawn. */
+function linesOf({ layout, details, program = [] }: Picture): number {
   const room = Math.min(LINES.max, Math.floor((layout.spare - FRAME_HEIGHT) / LINE_HEIGHT));
-  const client = application(scene);
-  if (!client || !program.some((line) => /commit|crash/.test(line)) || room < LINES.min) return nothing;
+  return details.includes("program") && program.some((line) => /commit|crash/.test(line)) && room >= LINES.min
+    ? room
+    : 0;
+}
+
+export const excerptHeight = (picture: Picture): number =>
+  linesOf(picture) && FRAME_HEIGHT + linesOf(picture) * LINE_HEIGHT;
+
+export function excerpt(picture: Picture): TemplateResult | typeof nothing {
+  const { scene, program = [], text, labelOf } = picture;
+  const [room, client] = [linesOf(picture), application(scene)];
+  if (!client || room === 0) return nothing;
   // What follows a restart repeats what precedes it.
   const restart = program.findIndex((line) => line.startsWith("restart"));
   const lines = program

@@ -20,6 +20,22 @@ export function partitionNames(partitions: TopicPartition[]): string {
 
 export const consumes = (role: ClientRole): boolean => role === "consumer" || role === "share-consumer";
 
+/** Those in the clients' lists, and then those in the logs. */
+export function recordsOf({ clients, partitions }: Scene): RecordView[] {
+  const lists = clients.flatMap((of) => [
+    of.buffered,
+    of.inFlight,
+    of.acknowledged,
+    of.failed,
+    of.received,
+    of.processed,
+  ]);
+  return [
+    ...lists.flatMap((list) => list?.items ?? []).flatMap((item) => ("record" in item ? item.record : [])),
+    ...partitions.flatMap(({ replicas }) => replicas.flatMap(({ cells }) => cells.flatMap((cell) => cell ?? []))),
+  ];
+}
+
 export function isMarker({ mark }: RecordView): boolean {
   return mark === "commit-marker" || mark === "abort-marker";
 }

@@ -53,6 +53,8 @@ const ROW_GAP = 2;
 const SUMMARY_HEIGHT = 19;
 const TILE_HEIGHT = 20;
 const TRANSACTION_HEIGHT = 60;
+const VOTER_HEIGHT = 20;
+const REJECTION_HEIGHT = 20;
 const SQUARE_WIDTH_MAX = 40;
 const CELL_PADDING = 9;
 const CHARACTER_EM = 0.61;
@@ -61,7 +63,8 @@ const NAME_WIDTH_MAX = 104;
 /** Wider cells are not worth showing fewer than this many. */
 const COLUMNS_WANTED = 7;
 /** The largest size also enlarges the cards, so it is for nearly empty pictures. */
-const HUGE_SPARE_MIN = 170;
+const HUGE_SPARE_MIN = 150;
+const HUGE_HEADER_HEIGHT = 60;
 const HUGE_CLIENTS_MAX = 2;
 /** The engine never elides a log to fewer. */
 const COLUMNS_MIN = 4;
@@ -109,10 +112,11 @@ export function layoutOf(
   const ids = [...clients.flatMap(({ transactionalId }) => transactionalId ?? []), ...transactions.map(({ id }) => id)];
   const transactional = new Set(ids).size;
   const shareRows = partitions.flatMap(({ shares = [] }) => shares).length;
+  const hasGroup = clients.some(({ role, group }) => role === "consumer" && group !== undefined);
   const hasLabels =
-    replicated > 0 ||
+    (replicated > 0 && lesson.details.includes("high-watermarks")) ||
     transactional > 0 ||
-    clients.some(({ role, group }) => role === "consumer" && group !== undefined);
+    (hasGroup && lesson.details.includes("committed-offsets"));
   // Below the name of a partition without replication stands its owner.
   const owners = lesson.clients.flatMap(({ name, label }) =>
     label &&
@@ -122,14 +126,19 @@ export function layoutOf(
       : [],
   );
   const names = [...partitions.map(partitionName), ...owners].map((name) => columnsOf(name) * NAME_CHARACTER + 8);
-  const nameWidth = partitions.length > 1 ? Math.min(NAME_WIDTH_MAX, Math.max(hasLabels ? 74 : 0, ...names)) : 0;
+  const nameWidth =
+    partitions.length > 1 ? Math.min(NAME_WIDTH_MAX, Math.max(hasLabels || hasGroup ? 74 : 0, ...names)) : 0;
   const stripWidth = Math.max(120, space.width - CARD_PADDING_X - nameWidth);
   const brokers = nodes.filter(({ broker }) => broker).length;
-  const room = space.height - brokers * CARD_HEIGHT - transactional * TRANSACTION_HEIGHT - shareRows * SHARE_ROW_HEIGHT;
+  const extras =
+    (scene.voters?.length ?? 0) * VOTER_HEIGHT + (lesson.details.includes("sequence-numbers") ? REJECTION_HEIGHT : 0);
+  const room =
+    space.height - extras - brokers * CARD_HEIGHT - transactional * TRANSACTION_HEIGHT - shareRows * SHARE_ROW_HEIGHT;
 
   const rowHeight = ({ cell, ruler, labels }: Density): number =>
     cell + ruler + (labels && hasLabels ? LABEL_LINE : 0) + ROW_GAP;
-  const fullHeight = (density: Density): number => replicated * SUMMARY_HEIGHT + rows * rowHeight(density);
+  const summaries = lesson.details.includes("isr") ? replicated : 0;
+  const fullHeight = (density: Density): number => summaries * SUMMARY_HEIGHT + rows * rowHeight(density);
   const tiles = rows > LOGS_MAX;
   const followerTiles =
     mayTileFollowers &&
@@ -167,7 +176,7 @@ export function layoutOf(
     columns: tiles ? COLUMNS_MIN : Math.max(COLUMNS_MIN, columnsOfSize(size)),
     tiles,
     followerTiles,
-    spare: spare(density),
+    spare: spare(density) - (density.name === "huge" ? brokers * HUGE_HEADER_HEIGHT : 0),
   };
 }
 

@@ -6,6 +6,8 @@ import type { PartitionView, RecordView, ReplicaView, Scene } from "../../engine
 import { opens, raises } from "../../lab/commands.js";
 import { boundariesOf, placeBoundaries, type PlacedBoundary } from "./boundaries.js";
 import type { Picture } from "./cluster-view.js";
+import { backlog, cursors } from "./cursors.js";
+import { keyClass } from "./keys.js";
 import { identity, partitionName, recordLabel, shortLabel } from "./labels.js";
 import { CELL_GAP, LABEL_LINE, type Layout } from "./layout.js";
 import { shares } from "./load-shares.js";
@@ -18,7 +20,9 @@ const SLOTS = 8;
 /** A narrower cell shows a transaction marker as a symbol. */
 const MARKER_WORD_WIDTH = 46;
 export const MARKER_SYMBOLS: Partial<Record<string, string>> = { "commit-marker": "✓", "abort-marker": "✕" };
-const CROSSED_OUT: (CellState | undefined)[] = ["lost", "diverged", "aborted"];
+const CROSSED_OUT: (CellState | undefined)[] = ["lost", "missed", "diverged", "aborted"];
+/** A lower cell has no room for a second line. */
+const SEQUENCE_CELL_HEIGHT = 30;
 
 /** How a cell is drawn, which is also its entry in the legend. */
 export function cellState(
@@ -34,12 +38,18 @@ export function cellState(
 }
 export type CellState = NonNullable<RecordView["mark"]> | "unreplicated" | "unread";
 
+/** Undefined unless the cell shows one. */
+export function sequenceOf({ batch }: RecordView, { details, layout }: Picture): string | undefined {
+  const isShown = details.includes("sequence-numbers") && layout.cellHeight >= SEQUENCE_CELL_HEIGHT;
+  return isShown && batch && batch.sequence >= 0 ? `#${batch.sequence}` : undefined;
+}
+
 export function leaderLogEnd({ replicas, leader }: PartitionView): number {
   return replicas.find(({ node }) => node === leader)?.logEnd ?? 0;
 }
 
 export function logStrip(partition: PartitionView, replica: ReplicaView, picture: Picture): TemplateResult {
-  const { layout, scene, text } = picture;
+  const { layout, text } = picture;
   const { cellWidth, cellHeight, rulerHeight, stripWidth } = layout;
   const pitch = cellWidth + CELL_GAP;
   const end = partition.columns.at(-1)?.to ?? replica.logEnd;
@@ -53,7 +63,7 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
     const column = columns[index];
     return CELL_GAP / 2 + pitch * (column ? index + (offset > column.from ? 0.5 : 0) : columns.length);
   };
-  const boundaries = placeBoundaries(boundariesOf(partition, replica, scene.groups, text), xOf, stripWidth);
+  const boundaries = placeBoundaries(boundariesOf(partition, replica, picture), xOf, stripWidth);
   const lines = layout.labelLines && Math.max(layout.labelLines, ...boundaries.map(({ line }) => line + 1));
   const height = rulerHeight + cellHeight + lines * LABEL_LINE + 2;
 
@@ -64,7 +74,8 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
     if (record?.mark === "compacted")
       content = svg`<rect class="slot compacted" width=${cellWidth} height=${cellHeight} rx="5" />`;
     else if (record) content = cell(record, partition, replica, picture);
-    else if (held && to - from > 1) content = gap(partition, from, to, replica.gapMarks[index], picture);
+    else if ((held || replica.gapMarks[index]) && to - from > 1)
+      content = gap(partition, from, to, replica.gapMarks[index], picture);
     return svg`<g transform="translate(${CELL_GAP + index * pitch} ${rulerHeight})">
       ${to - from === 1 ? svg`<text class="ruler" x=${cellWidth / 2} y="-3.5" aria-hidden="true">${from}</text>` : nothing}
       ${content}
@@ -80,11 +91,15 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
     role="group"
     aria-label=${text.log(partitionName(partition), replica.node)}
   >
-    ${columns.map(column)} ${boundaries.map((placed) => boundary(placed, layout))}
+    ${backlog(partition, replica, xOf, picture)} ${columns.map(column)}
+    ${boundaries.map((placed) => boundary(placed, layout))} ${cursors(partition, replica, xOf, picture)}
   </svg>`;
-  return partition.shares
-    ? html`<div class="strip">${strip}${shares?.rows(partition, replica, xOf, picture)}</div>`
-    : strip;
+  const rejection = replica.node === partition.leader ? partition.rejection : undefined;
+  if (!partition.shares && !rejection) return strip;
+  return html`<div class="strip">
+    ${strip}${shares?.rows(partition, replica, xOf, picture)}
+    ${rejection ? html`<p class="rejection">✕ ${text.rejected(rejection.sequence, rejection.duplicateOf !== undefined)}</p>` : nothing}
+  </div>`;
 }
 
 function cell(record: RecordView, partition: PartitionView, replica: ReplicaView, picture: Picture): SVGTemplateResult {
@@ -93,8 +108,10 @@ function cell(record: RecordView, partition: PartitionView, replica: ReplicaView
   const state = cellState(record, partition, replica, picture.scene);
   const name = text.cell(record.offset ?? 0, recordLabel(record, cells));
   const symbol = width >= MARKER_WORD_WIDTH ? undefined : MARKER_SYMBOLS[record.mark ?? ""];
+  const sequence = sequenceOf(record, picture);
+  const isRepeated = record.offset === partition.rejection?.duplicateOf;
   return svg`<g
-    class="record cell ${state ?? ""}"
+    class="record cell ${state ?? ""} ${keyClass(record, picture)} ${isRepeated ? "repeated" : ""}"
     role="button"
     tabindex="-1"
     aria-label=${state ? `${name}, ${text.marks[state]}` : name}
@@ -106,7 +123,8 @@ function cell(record: RecordView, partition: PartitionView, replica: ReplicaView
   >
     <rect width=${width} height=${height} rx="5" />
     ${CROSSED_OUT.includes(state) ? svg`<line x1="2" y1=${height - 2} x2=${width - 2} y2="2" />` : nothing}
-    <text x=${width / 2} y=${height / 2}>${symbol ?? shortLabel(record, cells, picture.scene, layout.labelColumns)}</text>
+    <text x=${width / 2} y=${height / 2 - (sequence ? 6 : 0)}>${symbol ?? shortLabel(record, cells, picture.scene, layout.labelColumns)}</text>
+    ${sequence ? svg`<text class="sequence" x=${width / 2} y=${height / 2 + height / 4}>${sequence}</text>` : nothing}
   </g>`;
 }
 

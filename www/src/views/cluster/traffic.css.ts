@@ -1,96 +1,131 @@
 import { css } from "lit";
 
 export const trafficStyles = css`
-  .traffic {
+  .traffic,
+  .path {
     position: absolute;
     inset: 0;
+    width: 100%;
+    height: 100%;
     overflow: hidden;
-    font-size: 12px;
     pointer-events: none;
   }
   .path,
+  .moving,
   .message {
-    position: absolute;
-    top: 0;
-    left: 0;
-    opacity: 0;
+    --color: var(--_accent);
+  }
+  :is(.path, .moving, .message).response {
+    --color: var(--_data);
+  }
+  :is(.path, .moving, .message).failed {
+    --color: var(--_lost);
+  }
+  :is(.path, .moving, .message).background {
+    --color: var(--_lane);
   }
   .path {
-    border-top: 2px dotted;
-    color: var(--_accent);
-    transform-origin: 0 1px;
+    fill: none;
+    stroke: var(--color);
+    stroke-width: 2;
+    stroke-linejoin: round;
   }
-  .path::after {
-    content: "";
+  .stage:has(.path) .wire:not(.broken) {
+    opacity: 0;
+  }
+  .moving {
     position: absolute;
-    top: -6px;
-    right: -4px;
-    border: 5px solid transparent;
-    border-right: 0;
-    border-left: 9px solid;
-  }
-  .path.failed {
-    color: var(--_lost);
-  }
-  .message {
     z-index: 1;
+    top: 0;
+    left: 0;
+    display: grid;
+    gap: 2px;
+    min-width: 20px;
+    min-height: 20px;
+    margin: 0;
+    padding: 2px;
+    border-radius: 7px;
+    background: var(--color);
+    color: var(--_bg);
+    font: 700 12px/16px var(--_sans);
+    text-align: center;
+    opacity: 0;
+  }
+  .moving.background {
+    min-width: 10px;
+    min-height: 10px;
+  }
+  .moving .chip {
+    padding: 0 2px;
+    border: 0;
+    font-weight: 400;
+    line-height: 18px;
+  }
+  .timer {
+    position: absolute;
+    inset: auto 0 0;
+    height: 3px;
+    background: var(--_warn);
+    transform-origin: 0;
+  }
+
+  .doing {
+    display: flex;
+    flex-flow: row wrap;
+    align-content: center;
+    align-items: center;
+    gap: 3px 10px;
+    padding: 4px 14px;
+    overflow: hidden;
+    font-size: 13px;
+    contain: size;
+  }
+  .doing > * {
+    margin: 0;
+  }
+  .doing .action {
+    width: 100%;
+    font-size: 15px;
+    font-weight: 650;
+  }
+  .message,
+  .wait {
     display: flex;
     flex-wrap: wrap;
     align-items: center;
-    gap: 0 4px;
-    max-width: min(300px, 100%);
-    margin: 0;
-    padding: 3px 9px;
-    border-radius: 13px;
-    background: var(--_accent);
-    box-shadow: 0 2px 8px #0004;
-    color: var(--_on-accent);
-    font-weight: 600;
-    line-height: 20px;
-  }
-  .message.response {
-    background: var(--_data);
-  }
-  .message.failed {
-    background: var(--_lost);
-  }
-  .message .chip {
-    line-height: 18px;
-  }
-  .message b {
-    font: 600 11.5px/20px var(--_mono);
+    gap: 0 5px;
+    padding: 1px 8px;
+    border-left: 4px solid var(--color, var(--_warn));
+    border-radius: 4px;
+    background: var(--_panel);
     overflow-wrap: anywhere;
+  }
+  .message.background {
+    color: var(--_soft);
+  }
+  .message.failed b {
+    color: var(--_lost);
   }
   .wait {
-    position: absolute;
-    inset: auto 0 2px;
-    display: flex;
-    flex-wrap: wrap;
-    justify-content: center;
-    gap: 0 10px;
-    width: fit-content;
-    max-width: calc(100% - 12px);
-    margin: 0 auto;
-    padding: 4px 12px 7px;
-    overflow: hidden;
-    border: 1px solid var(--_warn);
-    border-radius: 8px;
     background: var(--_warn-fill);
-    font-size: 13px;
-    text-align: center;
-    overflow-wrap: anywhere;
   }
   .wait time {
     font-weight: 700;
   }
-  .wait code {
-    align-self: center;
-  }
-  .wait i {
-    position: absolute;
-    inset: auto 0 0;
-    height: 4px;
-    background: var(--_warn);
-    transform-origin: 0;
+  @container lab (max-width: 560px) {
+    /* The lane beside the brokers has room for one short record. */
+    .moving .chip {
+      min-width: 18px;
+      max-width: 30px;
+      font-size: 11px;
+      line-height: 16px;
+    }
+    .moving .chip + .chip {
+      display: none;
+    }
+    .doing {
+      padding-inline: 10px;
+      font-size: 12px;
+    }
   }
 `;

@@ -45,6 +45,17 @@ export function recordDetails(
   });
   const codec = batch?.codec === "none" ? undefined : batch?.codec;
   return html`<h3><code>${label}</code> ${mark ? html`<span class="mark">${text.marks[mark]}</span>` : nothing}</h3>
+    ${
+      why.steps.length > 0
+        ? html`<step-why
+            .language=${language}
+            .why=${why}
+            .timeline=${timeline}
+            .label=${label.startsWith("{") ? shortLabel(record, "value", scene) : label}
+            .event=${position.event}
+          ></step-why>`
+        : nothing
+    }
     <dl class="properties">
       ${row(details.key, !isMarker(record) && (key ?? "null"))}
       ${row(details.position, name && offset !== undefined && offset >= 0 && details.offsetIn(offset, name))} ${states}
@@ -60,17 +71,5 @@ export function recordDetails(
           batch.producerId >= 0 &&
           `${text.producerEpoch(batch.producerId, batch.producerEpoch)}${batch.sequence >= 0 ? ` · ${details.sequence(batch.sequence)}` : ""}`,
       )}
-    </dl>
-    ${
-      why.steps.length > 0
-        ? html`<h3>${details.why}</h3>
-            <step-why
-              .language=${language}
-              .why=${why}
-              .timeline=${timeline}
-              .label=${label.startsWith("{") ? shortLabel(record, "value", scene) : label}
-              .event=${position.event}
-            ></step-why>`
-        : nothing
-    }`;
+    </dl>`;
 }

@@ -1,8 +1,8 @@
-// The cause of a record's state in one sentence, and the chain of events behind it, effect first.
+// The cause of a record's state in one sentence, and the chain of events behind it, oldest first.
 // Each link seeks to its event.
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
-import { property } from "lit/decorators.js";
+import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../../custom-element.js";
 import type { TimelineInfo, Why, WhyStep } from "../../engine/index.js";
@@ -13,7 +13,9 @@ import { javaMessages } from "../../messages/java.js";
 import type { Language } from "../../messages/language.js";
 import { whyMessages } from "../../messages/why.js";
 import { shared } from "../../theme.js";
-import { causeSentence, connective, linkText } from "./why-text.js";
+import { causeSentence, linkText } from "./why-text.js";
+
+const FRAME_KINDS: WhyStep["kind"][] = ["written", "frame-sent", "frame-delivered"];
 
 @customElement("step-why")
 export class StepWhy extends LitElement {
@@ -24,6 +26,7 @@ export class StepWhy extends LitElement {
   /** The current event. Its link is marked. */
   @property({ attribute: false }) event = -1;
   @property() language: Language = "en";
+  @state() private showsFrames = false;
 
   static override styles = [
     shared,
@@ -80,8 +83,13 @@ export class StepWhy extends LitElement {
       li button.line {
         padding-inline-start: 12ch;
       }
-      .connective {
+      label {
+        display: flex;
+        align-items: center;
+        gap: 4px;
+        min-height: 24px;
         color: var(--_soft);
+        font-size: 12px;
       }
       [aria-current] span {
         color: var(--_ink);
@@ -90,26 +98,39 @@ export class StepWhy extends LitElement {
   ];
 
   override render(): TemplateResult {
-    const { cause, steps } = this.why;
+    const { cause } = this.why;
+    const steps = this.why.steps.toReversed().sort((one, other) => one.event - other.event);
+    const main = steps.filter(({ kind }) => !FRAME_KINDS.includes(kind));
     const styles = {
       bold: (parts: unknown[]) => html`<b>${parts}</b>`,
       code: (code: string) => html`<code>${code}</code>`,
     };
     return html`${cause ? html`<p>${renderMarkup(causeSentence(cause, this), styles)}</p>` : nothing}
       <ol>
-        ${steps.map((step, index) => this.#link(step, steps[index - 1]))}
-      </ol>`;
+        ${(this.showsFrames ? steps : main).map((step) => this.#link(step))}
+      </ol>
+      ${
+        main.length < steps.length
+          ? html`<label>
+              <input
+                type="checkbox"
+                .checked=${this.showsFrames}
+                @change=${() => (this.showsFrames = !this.showsFrames)}
+              />
+              ${whyMessages[this.language].requests}
+            </label>`
+          : nothing
+      }`;
   }
 
-  #link(step: WhyStep, previous: WhyStep | undefined): TemplateResult {
-    const word = previous && whyMessages[this.language][connective(previous, step, this.why.cause)];
+  #link(step: WhyStep): TemplateResult {
     return html`<li>
       <button
         aria-current=${step.event === this.event ? "step" : nothing}
         @click=${() => command(this, { do: "seek-event", event: step.event })}
       >
         <span class="time">${seconds(step.us)}</span>
-        <span>${word ? html`<span class="connective">${word}</span>` : nothing} ${linkText(step, this)}</span>
+        <span>${linkText(step, this)}</span>
       </button>
       ${step.javaLine ? this.#line(step.javaLine, step.event) : nothing}
     </li>`;

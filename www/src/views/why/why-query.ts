@@ -2,7 +2,7 @@
 
 import type { Anomaly, ClientView, RecordView, Scene, WhyQuery } from "../../engine/index.js";
 
-const ANOMALIES: readonly Anomaly[] = ["lost", "duplicate", "reordered", "skipped"];
+const ANOMALIES: readonly Anomaly[] = ["lost", "duplicate", "reordered", "skipped", "missed"];
 
 /** `view` is an object of `scene`, which tells whose list it is in. `group` selects a share group. */
 export function whyQuery(view: RecordView, scene: Scene, group?: string): WhyQuery {

@@ -1,4 +1,4 @@
-// The text of a "why": its first sentence, and each link with the word that joins it to the one above.
+// The text of a "why": its first sentence, and a clause for each link.
 
 import { laneName, quoted } from "../../captions.js";
 import { clientLabels, fixSpacing } from "../../client-labels.js";
@@ -8,43 +8,11 @@ import type { Language } from "../../messages/language.js";
 import { textOf } from "../../messages/marks.js";
 import { whyMessages, type Facts, type Link } from "../../messages/why.js";
 
-type Kind = WhyStep["kind"];
-
 export interface Context {
   timeline: TimelineInfo;
   /** The record's value. */
   label: string | undefined;
   language: Language;
-}
-
-/** The kinds of link that can cause a link. It only follows any other in time. */
-const CAUSES: Partial<Record<Kind, readonly Kind[]>> = {
-  ok: ["frame-delivered", "written"],
-  failed: ["frame-delivered", "timeout", "waiting-for-metadata"],
-  written: ["frame-sent"],
-  "frame-sent": ["send-called", "sent-by-application"],
-  "frame-delivered": ["frame-sent", "appended", "sent-again"],
-  "frame-lost": ["killed", "power-cut", "disk-lost", "shut-down"],
-  "frame-cut": ["cut"],
-  appended: ["frame-delivered"],
-  "waiting-for-metadata": ["send-called"],
-  recovered: ["power-cut", "disk-lost", "log-dir-failed"],
-  truncated: ["new-leader"],
-  "will-truncate": ["new-leader"],
-  "share-session-closed": ["killed", "closed"],
-  polled: ["sought", "offset-reset"],
-};
-
-export function connective(
-  previous: WhyStep,
-  step: WhyStep,
-  cause: WhyCause | undefined,
-): "because" | "meanwhile" | "earlier" | "later" {
-  if (step.event > previous.event) return step.kind === "ok" || step.kind === "failed" ? "meanwhile" : "later";
-  const isElectionsFault = previous.kind === "new-leader" && step.event === cause?.fault.event;
-  // A broker's own disk decides what it recovers.
-  const isElsewhere = previous.kind === "recovered" && previous.lane !== step.lane;
-  return isElectionsFault || (CAUSES[previous.kind]?.includes(step.kind) && !isElsewhere) ? "because" : "earlier";
 }
 
 export function linkText(step: WhyStep, context: Context): string {

@@ -1,11 +1,13 @@
 //! What each client has called, received and processed.
 
+use std::ops::Range;
+
 use bytes::Bytes;
 
 use super::offset_set::OffsetSet;
 use super::partitions::is_user_topic;
 use super::sends::ProducerBatch;
-use super::{History, Send, SendState, Sender, kept};
+use super::{History, PartitionHistory, Send, SendState, Sender, kept};
 use crate::lab::Lab;
 use crate::node::{
     CallId, Command, ConsumerRecord, EffectKind, Input, Note, RawResponse, RebalanceEvent, Reply, TopicPartition,
@@ -22,6 +24,9 @@ const RECENT_RECORDS: usize = 64;
 
 /// How many older records it keeps because they have not been processed.
 const UNPROCESSED_MAX: usize = 2_000;
+
+/// How many ranges of missed offsets a client keeps.
+const MISSED_MAX: usize = 64;
 
 pub(super) type ProcessedOffsets = BTreeMap<TopicPartition, OffsetSet>;
 
@@ -62,9 +67,19 @@ pub(in crate::view) struct ClientRecords {
     pub unprocessed: Vec<Received>,
     /// By topic: those that are only counted.
     pub older: BTreeMap<String, OlderRecords>,
+    /// The newest of the ranges that were deleted before it had read them.
+    pub missed: Vec<Missed>,
     /// By leader epoch.
     received_offsets: BTreeMap<i32, ProcessedOffsets>,
     processed_offsets: ProcessedOffsets,
+}
+
+#[derive(Debug, Clone)]
+pub(in crate::view) struct Missed {
+    pub partition: TopicPartition,
+    pub offsets: Range<i64>,
+    /// The event in which the consumer's position moved past them.
+    pub event: u64,
 }
 
 #[derive(Debug, Clone, Copy, Default)]
@@ -127,6 +142,10 @@ impl Received {
 }
 
 impl ClientRecords {
+    pub fn has_received(&self, partition: &TopicPartition, offset: i64) -> bool {
+        self.received_offsets.values().filter_map(|offsets| offsets.get(partition)).any(|of| of.contains(offset))
+    }
+
     /// Replaces all but the newest received records with counts, and returns them.
     fn take_older_received(&mut self) -> Vec<Received> {
         let older: Vec<_> = self.received.drain(..self.received.len().saturating_sub(RECENT_RECORDS)).collect();
@@ -146,7 +165,8 @@ impl ClientHistory {
 
     /// The topic's offsets start again.
     pub(super) fn forget_offsets(&mut self, topic: &str) {
-        let ClientRecords { received_offsets, processed_offsets, .. } = &mut self.records;
+        let ClientRecords { received_offsets, processed_offsets, missed, .. } = &mut self.records;
+        missed.retain(|missed| missed.partition.topic != topic);
         for offsets in received_offsets.values_mut().chain([processed_offsets]) {
             offsets.retain(|partition, _| partition.topic != topic);
         }
@@ -255,7 +275,15 @@ impl History {
                     self.sends.set_pending_state(&batch.sends, SendState::Buffered);
                 }
             }
-            Note::PositionSet { partition, offset } => _ = client.positions.insert(partition.clone(), *offset),
+            Note::PositionSet { partition, offset } => {
+                let Some(previous) = client.positions.insert(partition.clone(), *offset) else { return };
+                let log_start = self.partitions.get(partition).and_then(PartitionHistory::log_start).unwrap_or(0);
+                let (offsets, missed) = (previous..log_start.min(*offset), &mut client.records.missed);
+                if !offsets.is_empty() {
+                    missed.drain(..missed.len().saturating_sub(MISSED_MAX - 1));
+                    missed.push(Missed { partition: partition.clone(), offsets, event: next_effect.ordinal });
+                }
+            }
             _ => {}
         }
     }

@@ -5,12 +5,14 @@
 mod clients;
 mod offset_set;
 mod partitions;
+mod rejection;
 mod sends;
 mod shares;
 mod terminals;
 
-pub(in crate::view) use clients::{ClientHistory, OlderRecords, Processed, Received, acks, handles_records};
+pub(in crate::view) use clients::{ClientHistory, Missed, OlderRecords, Processed, Received, acks, handles_records};
 pub(in crate::view) use partitions::{Leadership, PartitionHistory, ReplicaHistory, TAIL_OFFSETS};
+pub(crate) use rejection::Rejection;
 pub(in crate::view) use sends::{Append, Send, SendState, Sender};
 
 use bytes::Bytes;
@@ -171,6 +173,11 @@ impl History {
             self.shares.server_note(node, note, event.at);
             match note {
                 Note::Appended { .. } => _ = self.append(node, event, effect, recording),
+                Note::DuplicateBatch { partition, .. } | Note::Refused { partition, .. } => {
+                    if let Some(partition) = self.partitions.get_mut(partition) {
+                        partition.rejection = Rejection::of(note, event, recording).or(partition.rejection);
+                    }
+                }
                 Note::QuorumLeader { leader, epoch } => {
                     let has_resigned = self.quorum == (*epoch, Some(node));
                     if *epoch > self.quorum.0 || has_resigned || (*epoch == self.quorum.0 && *leader == Some(node)) {

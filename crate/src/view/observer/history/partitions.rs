@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use super::offset_set::OffsetSet;
-use super::{Append, History, Send, SendState, frame_read};
+use super::{Append, History, Rejection, Send, SendState, frame_read};
 use crate::node::{Effect, EffectKind, Note, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::record::MARKER_BYTES;
@@ -26,6 +26,7 @@ pub(in crate::view) struct PartitionHistory {
     pub end: i64,
     /// Whether any replica has been compacted.
     pub is_compacted: bool,
+    pub rejection: Option<Rejection>,
     /// By node.
     pub replicas: BTreeMap<i32, ReplicaHistory>,
     /// By leader epoch.
@@ -144,6 +145,11 @@ impl ReplicaHistory {
 }
 
 impl PartitionHistory {
+    /// Of the last leader.
+    pub(super) fn log_start(&self) -> Option<i64> {
+        Some(self.replicas.get(&self.last_leader?.node)?.start)
+    }
+
     /// The send that the leader of this epoch wrote at this offset.
     pub fn send_at(&self, leader_epoch: i32, offset: i64) -> Option<usize> {
         let ((_, base), sends) = self.appends.range((leader_epoch, 0)..=(leader_epoch, offset.max(0))).next_back()?;
@@ -170,6 +176,12 @@ impl PartitionHistory {
 }
 
 impl History {
+    /// The send that a replica has or has had at an offset, unless it is only counted.
+    pub fn send_in_replica(&self, partition: &TopicPartition, node: i32, offset: i64) -> Option<&Send> {
+        let partition = self.partitions.get(partition)?;
+        self.sends.get(partition.send_at(partition.replicas.get(&node)?.epoch_at(offset)?, offset)?)
+    }
+
     /// `effect` is the note of an append.
     pub(super) fn append(&mut self, node: i32, event: &Event, effect: &Effect, recording: &Recording) -> Option<()> {
         let EffectKind::Note(Note::Appended { partition: name, base_offset, last_offset, leader_epoch, size }) =

@@ -1,0 +1,50 @@
+//! The controllers of a scene: their election, and the end of each one's metadata log.
+
+use serde::Serialize;
+
+use crate::lab::Lab;
+use crate::raft::{Quorum, VoterRole};
+use crate::view::state::servers;
+
+/// How many offsets of the metadata log are drawn.
+const TAIL_OFFSETS: i64 = 6;
+
+/// A node that is down has its last state.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct VoterView {
+    pub node: i32,
+    pub role: VoterRole,
+    pub epoch: i32,
+    /// Whom it has voted for in this epoch.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub voted_for: Option<i32>,
+    /// In its own election: the votes or pre-votes that it has, including its own.
+    pub votes: usize,
+    /// The same for every voter.
+    pub first_offset: i64,
+    /// The epoch of each record from `first_offset` on.
+    pub log: Vec<i32>,
+    pub high_watermark: i64,
+}
+
+pub(super) fn voters(lab: &Lab) -> Vec<VoterView> {
+    let voters = || servers(lab).filter_map(|(node, server)| Some((node, server.quorum()?)));
+    let end = voters().map(|(_, quorum)| quorum.end_offset()).max().unwrap_or(0);
+    let first_offset = (end - TAIL_OFFSETS).max(0);
+    let view = |(node, quorum): (i32, &Quorum)| {
+        let state = quorum.voter_state()?;
+        Some(VoterView {
+            node,
+            role: state.role,
+            epoch: state.epoch,
+            voted_for: state.voted_for,
+            votes: state.votes,
+            first_offset,
+            log: (first_offset..quorum.end_offset()).map_while(|offset| quorum.epoch_at(offset)).collect(),
+            high_watermark: quorum.high_watermark(),
+        })
+    };
+    voters().filter_map(view).collect()
+}

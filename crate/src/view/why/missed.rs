@@ -1,0 +1,32 @@
+//! A record that was deleted before a consumer had read it.
+
+use super::past::Past;
+use super::{Finding, LinkEvent, WhyQuery, WhyReason};
+use crate::node::{DeletionReason, Note};
+use crate::sim::Event;
+
+/// `None` unless the client has missed the record.
+pub(super) fn explain(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
+    let (queried, offset) = (query.partition.as_ref()?, query.offset?);
+    let mut missed = past.observer.missed(client).into_iter();
+    let missed = missed.find(|missed| missed.partition == *queried && missed.offsets.contains(&offset))?;
+    let log_start = |event: &Event| {
+        event.notes().find_map(|note| match note {
+            Note::LogStart { partition, offset: start } if partition == queried && *start > offset => Some(*start),
+            _ => None,
+        })
+    };
+    let (deletion, log_start_offset) = past.events().find_map(|event| Some((event, log_start(event)?)))?;
+    let is_retention = deletion.notes().any(|note| {
+        matches!(note, Note::SegmentsDeleted { partition, reason, .. }
+            if partition == queried && *reason != DeletionReason::LogStartOffset)
+    });
+    let reset = past.event(missed.event)?;
+    let position = reset.notes().find_map(|note| match note {
+        Note::PositionSet { partition, offset } if partition == queried => Some(*offset),
+        _ => None,
+    })?;
+    let deleted = past.link(deletion, LinkEvent::Deleted { log_start_offset });
+    let reset = past.link(reset, LinkEvent::PositionReset { offset: position });
+    Some(Finding::new(deleted, WhyReason::DeletedUnread { is_retention }, vec![reset]))
+}

@@ -1,0 +1,64 @@
+// What the reader does to begin a step: on the button, and while the step plays.
+
+import type { Verb } from "../engine/index.js";
+import type { Language } from "./language.js";
+
+/** `_` stands for the records, the broker or the client. */
+type Action = [button: string, playing: string];
+
+interface ActionMessages {
+  send: Action;
+  join: Action;
+  faults: Partial<Record<Verb, Action>>;
+  records: (count: number) => string;
+  brokers: (ids: string[]) => string;
+  list: (items: string[]) => string;
+}
+
+const cutEn: Action = ["Cut off _", "Cutting off _"];
+
+const en: ActionMessages = {
+  send: ["Send _", "Sending _"],
+  join: ["Add _", "Adding _"],
+  faults: {
+    kill: ["Crash _", "Crashing _"],
+    shutdown: ["Shut down _", "Shutting down _"],
+    "power-cut": ["Power off _", "Powering off _"],
+    "disk-lost": ["Wipe _", "Wiping the disk of _"],
+    "log-dir-fails": ["Break the disk of _", "Breaking the disk of _"],
+    restart: ["Start _", "Starting _"],
+    pause: ["Pause _", "Pausing _"],
+    resume: ["Resume _", "Resuming _"],
+    "cut-link": cutEn,
+    isolate: cutEn,
+    heal: ["Reconnect _", "Reconnecting _"],
+  },
+  records: (count) => (count === 1 ? "a record" : `${count} records`),
+  brokers: (ids) => `broker${ids.length > 1 ? "s" : ""} ${en.list(ids)}`,
+  list: (items) => items.join(", "),
+};
+
+const inChinese = (button: string): Action => [button, `正在${button}`];
+
+const zh: ActionMessages = {
+  send: inChinese("发送 _"),
+  join: inChinese("加入 _"),
+  faults: {
+    kill: inChinese("让 _ 崩溃"),
+    shutdown: inChinese("关闭 _"),
+    "power-cut": inChinese("让 _ 断电"),
+    "disk-lost": inChinese("清空 _ 的磁盘"),
+    "log-dir-fails": inChinese("损坏 _ 的磁盘"),
+    restart: inChinese("启动 _"),
+    pause: inChinese("暂停 _"),
+    resume: inChinese("恢复 _"),
+    "cut-link": inChinese("断开 _ 的网络"),
+    isolate: inChinese("断开 _ 的网络"),
+    heal: inChinese("恢复 _ 的网络"),
+  },
+  records: (count) => `${count} 条消息`,
+  brokers: (ids) => `broker ${zh.list(ids)}`,
+  list: (items) => items.join("、"),
+};
+
+export const actionMessages: Record<Language, ActionMessages> = { en, zh };

@@ -1,0 +1,24 @@
+// The lessons of book/lessons.toml, and their order.
+
+import type { Text } from "../engine/index.js";
+import type { Picture } from "./topic-picture.js";
+
+export interface Curriculum {
+  /** The lessons to take first. */
+  route: string[];
+  groups: Group[];
+  /** By lesson: the challenge that follows it. */
+  challenges: Partial<Record<string, string>>;
+}
+
+/** One topic of the lessons. */
+export interface Group {
+  title: Text;
+  question: Text;
+  picture: Picture;
+  lessons: string[];
+}
+
+export function learningOrder({ route, groups }: Curriculum): string[] {
+  return [...new Set([...route, ...groups.flatMap(({ lessons }) => lessons)])];
+}

@@ -1,0 +1,32 @@
+// A controller's part in an election, and the end of its metadata log.
+
+import { html, nothing, type TemplateResult } from "lit";
+
+import type { NodeView } from "../../engine/index.js";
+import { pill } from "./card.js";
+import type { Picture } from "./cluster-view.js";
+
+export function voterPill({ id, status }: NodeView, { scene, text }: Picture): TemplateResult | typeof nothing {
+  const { voters = [] } = scene;
+  const voter = voters.find(({ node }) => node === id);
+  if (!voter || status !== "running") return nothing;
+  const candidate = text.candidates[voter.role];
+  if (candidate) return pill(`${candidate}: ${text.votes(voter.votes, voters.length)}`, "warn");
+  const { votedFor = id } = voter;
+  return votedFor === id ? nothing : pill(text.votedFor(votedFor), "plain");
+}
+
+export function metadataLog({ id }: NodeView, { scene, text }: Picture): TemplateResult | typeof nothing {
+  const { voters = [] } = scene;
+  const voter = voters.find(({ node }) => node === id);
+  if (!voter) return nothing;
+  const cell = (_: unknown, index: number): TemplateResult => {
+    const epoch = voter.log[index];
+    const isCommitted = voter.firstOffset + index < voter.highWatermark;
+    return html`<i class="chip ${epoch === undefined ? "missing" : isCommitted ? "" : "unreplicated"}">${epoch}</i>`;
+  };
+  return html`<p class="metadata-log">
+    <span class="note">${text.metadataLog}</span>
+    ${Array.from({ length: Math.max(...voters.map(({ log }) => log.length)) }, cell)}
+  </p>`;
+}
