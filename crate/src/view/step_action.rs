@@ -1,93 +1,131 @@
 //! What a step of a lesson begins with, so that the reader can be the one who does it.
 
+use std::ops::Range;
+
 use serde::Serialize;
 
+use super::fault::FaultEvent;
 use super::observer::history::node_of;
 use super::observer::{display_text, value_text};
 use super::story::MarkEvent;
-use super::{Mark, RecordView, Snapshot};
+use super::{Mark, MarkKind, RecordView, Snapshot};
 use crate::experiment::{Presentation, Role};
+use crate::ordered::BTreeSet;
 use crate::sim::Verb;
 
 /// More sends are only counted.
 const RECORDS_MAX: usize = 3;
 
-/// A `card` is a client's name or a node id.
+/// A card is a client's name or a node id.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub(crate) enum StepAction {
     /// All of that client's sends in the step.
-    Send { card: String, records: Vec<RecordView>, count: usize },
-    /// The same fault can affect several cards.
-    Fault { card: String, verb: Verb, others: Vec<String> },
-    /// A consumer joins a group for the first time.
-    Join { card: String },
+    Send {
+        cards: Vec<String>,
+        records: Vec<RecordView>,
+        count: usize,
+    },
+    Fault {
+        cards: Vec<String>,
+        verb: Verb,
+    },
+    /// Consumers join a group for the first time.
+    Join {
+        cards: Vec<String>,
+    },
 }
 
-/// The step has the events from `first_event` to the snapshot. A fault counts even after other events, because it is then
-/// what the step is about.
+/// The step has the events from `first_event` to the snapshot. A fault or a new member counts even after other events,
+/// because it is then what the step is about.
 pub(super) fn of(snapshot: &Snapshot<'_>, presentation: &Presentation, first_event: u64) -> Option<StepAction> {
-    let story = snapshot.story;
-    let index = |ordinal| story.marks.partition_point(|mark| mark.event < ordinal);
-    let (first, end) = (index(first_event), index(snapshot.ordinal));
-    let marks = || story.marks[first..end].iter().zip(&story.mark_events[first..end]);
-    let card = |mark: &Mark| {
-        let lane = story.lanes.get(mark.lane)?;
-        let is_broker = |id| {
-            let mut nodes = snapshot.lab.experiment().cluster.nodes.iter();
-            nodes.any(|node| node.id == id && node.roles.contains(&Role::Broker))
-        };
-        let is_drawn = node_of(snapshot.lab, lane.process).map_or(presentation.clients.contains(&lane.name), is_broker);
+    let index = |ordinal| snapshot.story.marks.partition_point(|mark| mark.event < ordinal);
+    let step = Step { snapshot, presentation, marks: index(first_event)..index(snapshot.ordinal) };
+    step.fault().or_else(|| step.send()).or_else(|| step.join())
+}
+
+struct Step<'a, 'b> {
+    snapshot: &'a Snapshot<'b>,
+    presentation: &'a Presentation,
+    /// Indices into the story's marks.
+    marks: Range<usize>,
+}
+
+impl Step<'_, '_> {
+    fn marks(&self, indices: Range<usize>) -> impl DoubleEndedIterator<Item = (&Mark, &MarkEvent)> {
+        self.snapshot.story.marks[indices.clone()].iter().zip(&self.snapshot.story.mark_events[indices])
+    }
+
+    /// `None` unless the mark's lane is drawn.
+    fn card(&self, mark: &Mark) -> Option<String> {
+        let (lab, lane) = (self.snapshot.lab, self.snapshot.story.lanes.get(mark.lane)?);
+        let is_broker =
+            |id| lab.experiment().cluster.nodes.iter().any(|node| node.id == id && node.roles.contains(&Role::Broker));
+        let is_drawn = node_of(lab, lane.process).map_or(self.presentation.clients.contains(&lane.name), is_broker);
         is_drawn.then(|| lane.name.clone())
-    };
-
-    let mut faults = marks().filter_map(|(mark, what)| match what {
-        MarkEvent::Fault { fault, .. } if fault.ms.is_none() && fault.error.is_none() => {
-            Some((card(mark)?, fault.verb))
-        }
-        _ => None,
-    });
-    if let Some((card, verb)) = faults.next() {
-        let mut others: Vec<_> =
-            faults.filter(|other| other.1 == verb && other.0 != card).map(|other| other.0).collect();
-        others.dedup();
-        return Some(StepAction::Fault { card, verb, others });
     }
 
-    let is_known = |member: &str| {
-        story.mark_events[..first]
-            .iter()
-            .any(|what| matches!(what, MarkEvent::MemberJoined { member: of } if of == member))
-    };
-    for (mark, what) in marks() {
-        match what {
-            MarkEvent::SendCalled { .. } => {
-                let own = marks()
-                    .filter(|(other, what)| other.lane == mark.lane && matches!(what, MarkEvent::SendCalled { .. }));
-                let sends: Vec<_> = own.filter_map(|(_, what)| snapshot.history.sends.get(what.record_id()?)).collect();
-                let records = sends.iter().take(RECORDS_MAX).map(|send| RecordView {
-                    key: send.key.as_deref().map(display_text),
-                    value: send.value.as_deref().map(value_text),
-                    ..RecordView::default()
-                });
-                return Some(StepAction::Send { card: card(mark)?, records: records.collect(), count: sends.len() });
+    /// The first that ends a process, or else the first.
+    fn fault(&self) -> Option<StepAction> {
+        let mut faults = Vec::new();
+        for (index, (mark, what)) in self.marks.clone().zip(self.marks(self.marks.clone())) {
+            let MarkEvent::Fault { fault: FaultEvent { verb, ms: None, error: None, .. }, .. } = what else { continue };
+            // A program's `restart` also kills a client that it has closed.
+            let mut own = self.marks(0..index).filter(|(earlier, _)| earlier.lane == mark.lane);
+            let last = own.rfind(|(earlier, _)| matches!(earlier.kind, MarkKind::Closed | MarkKind::Started));
+            if *verb != Verb::Kill || last.is_none_or(|(last, _)| last.kind != MarkKind::Closed) {
+                faults.extend(self.card(mark).map(|card| (*verb, card)));
             }
-            MarkEvent::MemberJoined { member } if !is_known(member) && presentation.clients.contains(member) => {
-                return Some(StepAction::Join { card: member.clone() });
-            }
-            MarkEvent::Polled { records: 1.., .. }
-            | MarkEvent::Processed { .. }
-            | MarkEvent::Appended { .. }
-            | MarkEvent::Ok { .. }
-            | MarkEvent::Failed { .. }
-            | MarkEvent::SessionTimedOut { .. }
-                if !mark.background && card(mark).is_some() =>
-            {
-                return None;
-            }
-            _ => {}
         }
+        let ends_process = |verb: Verb| matches!(verb, Verb::Kill | Verb::PowerCut | Verb::DiskLost);
+        let verb = faults.iter().find(|(verb, _)| ends_process(*verb)).or(faults.first())?.0;
+        let cards = distinct(faults.into_iter().filter(|(of, _)| *of == verb).map(|(_, card)| card));
+        Some(StepAction::Fault { cards, verb })
     }
-    None
+
+    /// `None` if a result of something earlier comes first.
+    fn send(&self) -> Option<StepAction> {
+        use MarkEvent::{Appended, Failed, Ok, Polled, Processed, SendCalled, SessionTimedOut};
+        let (first, SendCalled { .. }) = self.marks(self.marks.clone()).find(|(mark, what)| match what {
+            SendCalled { .. } => true,
+            Polled { records: 1.., .. }
+            | Processed { .. }
+            | Appended { .. }
+            | Ok { .. }
+            | Failed { .. }
+            | SessionTimedOut { .. } => !mark.background && self.card(mark).is_some(),
+            _ => false,
+        })?
+        else {
+            return None;
+        };
+        let send = |(mark, what): (&Mark, &MarkEvent)| match what {
+            SendCalled { record_id } if mark.lane == first.lane => self.snapshot.history.sends.get((*record_id)?),
+            _ => None,
+        };
+        let sends: Vec<_> = self.marks(self.marks.clone()).filter_map(send).collect();
+        let records = sends.iter().take(RECORDS_MAX).map(|send| RecordView {
+            key: send.key.as_deref().map(display_text),
+            value: send.value.as_deref().map(value_text),
+            ..RecordView::default()
+        });
+        Some(StepAction::Send { cards: vec![self.card(first)?], records: records.collect(), count: sends.len() })
+    }
+
+    fn join(&self) -> Option<StepAction> {
+        let members = |indices| {
+            self.marks(indices).filter_map(|(_, what)| match what {
+                MarkEvent::MemberJoined { member } if self.presentation.clients.contains(member) => Some(member),
+                _ => None,
+            })
+        };
+        let is_new = |member: &&String| members(0..self.marks.start).all(|known| known != *member);
+        let cards = distinct(members(self.marks.clone()).filter(is_new).cloned());
+        (!cards.is_empty()).then_some(StepAction::Join { cards })
+    }
+}
+
+fn distinct(cards: impl Iterator<Item = String>) -> Vec<String> {
+    cards.collect::<BTreeSet<_>>().into_iter().collect()
 }

@@ -78,6 +78,15 @@ fn a_stream_has_its_rate_and_a_slow_consumer_falls_behind() {
 }
 
 #[test]
+fn a_processing_time_replaces_the_programs_own() {
+    let mut playground = Playground::open("challenge-1-lag");
+    assert_eq!(playground.wait(1_000).menu("c1").processing_ms, Some(500));
+    playground.act(Control::ProcessingTime { client: "c1".into(), ms: 10 }).wait(3_000);
+    let totals = playground.scene().totals;
+    assert!(totals.sent > 12 && totals.processed + 1 >= totals.sent, "{totals:?}");
+}
+
+#[test]
 fn the_stream_of_a_preset_can_be_stopped() {
     let mut playground = Playground::open("playground-large");
     playground.wait(500);

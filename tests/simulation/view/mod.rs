@@ -7,6 +7,7 @@ mod groups;
 mod labels_and_frames;
 mod lessons;
 pub(crate) mod links;
+mod pictures;
 mod producer;
 mod replicas;
 mod scenes;

@@ -43,16 +43,16 @@ export function choiceText({ name, label, values }: KnobInfo, value: string, lan
   return label ? labMessages[language].choice(label[language], chosen) : `${name}=${chosen}`;
 }
 
-/** The knob value to try next: one that the lesson suggests, or else the first knob's next. None is offered twice. */
+/** A knob value that the reader has not run yet: one that the lesson suggests, or else the first knob's next. */
 export function suggestion({ lesson: { knobs }, branches }: RunState): { knob: KnobInfo; value: string } | undefined {
-  const suggested = knobs.flatMap((knob) => (knob.suggested === undefined ? [] : { knob, value: knob.suggested }));
-  const others = knobs.slice(0, 1).flatMap((knob) => {
-    const next = knob.values.findIndex(({ value }) => value === knob.default) + 1;
-    return { knob, value: knob.values[next % knob.values.length]?.value ?? knob.default };
+  const suggesting = knobs.filter(({ suggested }) => suggested !== undefined);
+  const choices = (suggesting.length > 0 ? suggesting : knobs.slice(0, 1)).flatMap((knob) => {
+    const values = knob.values.map(({ value }) => value);
+    const next = knob.suggested ?? values[(values.indexOf(knob.default) + 1) % values.length];
+    // The lab may have opened on that value.
+    return [next ?? knob.default, knob.default].map((value) => ({ knob, value }));
   });
-  const isNew = ({ knob, value }: (typeof others)[number]): boolean =>
-    branches.every((branch) => branch.knobs[knob.name] !== value);
-  return (suggested.length > 0 ? suggested : others).find(isNew);
+  return choices.find(({ knob, value }) => branches.every((branch) => branch.knobs[knob.name] !== value));
 }
 
 /** A branch's knob values and actions, without those that `other` shares. */

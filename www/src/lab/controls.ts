@@ -3,7 +3,6 @@
 import { html, nothing, type TemplateResult } from "lit";
 import { live } from "lit/directives/live.js";
 
-import { fixSpacing } from "../client-labels.js";
 import { landingPage } from "../engine/assets.js";
 import type { KnobInfo, LessonInfo, StepKind } from "../engine/index.js";
 import { elapsed } from "../format.js";
@@ -108,7 +107,7 @@ export function transport(player: Player, language: Language): TemplateResult {
 function onward(state: RunState, language: Language): TemplateResult {
   const { knob, value = "" } = suggestion(state) ?? {};
   if (!knob) return html`<slot name="next"></slot>`;
-  const label = fixSpacing(labMessages[language].tryKnob(choiceText(knob, value, language)));
+  const label = labMessages[language].tryKnob(choiceText(knob, value, language));
   const action = { kind: "knob", name: knob.name, value } as const;
   return html`<button class="primary onward" title=${label} @click=${onFirstClick({ do: "apply", action })}>
     ${label}

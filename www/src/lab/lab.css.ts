@@ -386,7 +386,7 @@ export const frameStyles = css`
   }
   /* The steps stay in place while its words change. */
   .steps > .next.primary {
-    min-width: 150px;
+    min-width: 172px;
   }
   .transport > .onward {
     min-width: 0;
@@ -681,6 +681,15 @@ export const frameStyles = css`
     .steps > .primary,
     ::slotted([slot="next"]) {
       flex: 1 1 0;
+    }
+    .transport > .onward {
+      padding-block: 0;
+      font-size: 12.5px;
+      line-height: 15px;
+      white-space: normal;
+    }
+    .onward ~ .square {
+      display: none;
     }
     .stepper {
       order: -1;

@@ -6,7 +6,7 @@ import { actionMessages } from "../messages/actions.js";
 import type { Language } from "../messages/language.js";
 import { columnsOf, shortLabel } from "../views/cluster/labels.js";
 
-/** A longer list of records is only counted, so that the button stays short. */
+/** A longer list is only counted, so that the button stays short. */
 const LIST_COLUMNS_MAX = 14;
 
 export interface NamedAction {
@@ -22,13 +22,20 @@ export function actionOf(step: StepView | undefined, lesson: LessonInfo, languag
   if (!action) return undefined;
   const text = actionMessages[language];
   const forms = action.kind === "fault" ? text.faults[action.verb] : text[action.kind];
-  const cards = [action.card, ...(action.kind === "fault" ? action.others : [])];
+  const { cards } = action;
   const isBrokers = cards.every((card) => !lesson.clients.some(({ name }) => name === card));
-  let subject = isBrokers ? text.brokers(cards) : text.list(cards.map(clientLabels(lesson.clients, language)));
+  const labels = cards.map(clientLabels(lesson.clients, language));
+  const short = (items: string[], counted: string): string =>
+    items.length > 0 && columnsOf(text.list(items)) <= LIST_COLUMNS_MAX ? text.list(items) : counted;
+  let subject = isBrokers
+    ? text.brokers(cards)
+    : short(labels, labels[1] ? text.clients(cards.length) : text.list(labels));
   if (action.kind === "send") {
-    subject = text.list(action.records.map((record) => shortLabel(record, lesson.cells)));
-    if (action.count > action.records.length || columnsOf(subject) > LIST_COLUMNS_MAX || !subject)
-      subject = text.records(action.count);
+    const listed = action.count > action.records.length ? [] : action.records;
+    subject = short(
+      listed.map((record) => shortLabel(record, lesson.cells)),
+      text.records(action.count),
+    );
   }
   const [label, playing] = forms?.map((form) => fixSpacing(form.replace("_", () => subject))) ?? [];
   return label && playing ? { cards, label, playing } : undefined;

@@ -11,6 +11,7 @@ interface ActionMessages {
   join: Action;
   faults: Partial<Record<Verb, Action>>;
   records: (count: number) => string;
+  clients: (count: number) => string;
   brokers: (ids: string[]) => string;
   list: (items: string[]) => string;
 }
@@ -19,14 +20,14 @@ const cutEn: Action = ["Cut off _", "Cutting off _"];
 
 const en: ActionMessages = {
   send: ["Send _", "Sending _"],
-  join: ["Add _", "Adding _"],
+  join: ["Start _", "Starting _"],
   faults: {
     kill: ["Crash _", "Crashing _"],
     shutdown: ["Shut down _", "Shutting down _"],
     "power-cut": ["Power off _", "Powering off _"],
     "disk-lost": ["Wipe _", "Wiping the disk of _"],
     "log-dir-fails": ["Break the disk of _", "Breaking the disk of _"],
-    restart: ["Start _", "Starting _"],
+    restart: ["Restart _", "Restarting _"],
     pause: ["Pause _", "Pausing _"],
     resume: ["Resume _", "Resuming _"],
     "cut-link": cutEn,
@@ -34,6 +35,7 @@ const en: ActionMessages = {
     heal: ["Reconnect _", "Reconnecting _"],
   },
   records: (count) => (count === 1 ? "a record" : `${count} records`),
+  clients: (count) => `${count} clients`,
   brokers: (ids) => `broker${ids.length > 1 ? "s" : ""} ${en.list(ids)}`,
   list: (items) => items.join(", "),
 };
@@ -42,14 +44,14 @@ const inChinese = (button: string): Action => [button, `正在${button}`];
 
 const zh: ActionMessages = {
   send: inChinese("发送 _"),
-  join: inChinese("加入 _"),
+  join: inChinese("启动 _"),
   faults: {
     kill: inChinese("让 _ 崩溃"),
     shutdown: inChinese("关闭 _"),
     "power-cut": inChinese("让 _ 断电"),
     "disk-lost": inChinese("清空 _ 的磁盘"),
     "log-dir-fails": inChinese("损坏 _ 的磁盘"),
-    restart: inChinese("启动 _"),
+    restart: inChinese("重启 _"),
     pause: inChinese("暂停 _"),
     resume: inChinese("恢复 _"),
     "cut-link": inChinese("断开 _ 的网络"),
@@ -57,6 +59,7 @@ const zh: ActionMessages = {
     heal: inChinese("恢复 _ 的网络"),
   },
   records: (count) => `${count} 条消息`,
+  clients: (count) => `${count} 个客户端`,
   brokers: (ids) => `broker ${zh.list(ids)}`,
   list: (items) => items.join("、"),
 };

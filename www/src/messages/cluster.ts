@@ -17,7 +17,7 @@ const en = {
   metadataLog: "metadata log",
   metadataLegend: "Metadata records show their epoch",
   position: (client: string | undefined): string => `${client ?? "a consumer"} reads here next`,
-  backlog: "not read yet",
+  backlog: "still to read",
   lagChart: (peak: number): string => `lag over time, peak ${peak}`,
   sequenceLegend: "sequence number",
   rejected: (sequence: number, isDuplicate: boolean): string =>
@@ -135,7 +135,7 @@ const zh: ClusterMessages = {
   metadataLog: "元数据日志",
   metadataLegend: "元数据格中的数字是纪元",
   position: (client) => `${client ?? "消费者"} 的消费位置`,
-  backlog: "尚未读取",
+  backlog: "待读取",
   lagChart: (peak) => `积压变化，峰值 ${peak}`,
   sequenceLegend: "序列号",
   rejected: (sequence, isDuplicate) => `#${sequence} ${isDuplicate ? "再次到达" : "乱序到达"}，没有写入`,

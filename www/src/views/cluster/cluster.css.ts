@@ -811,7 +811,10 @@ export const clusterStyles = css`
       margin-bottom: 4px;
     }
     .huge .kind {
-      display: inline;
+      position: absolute;
+      top: 22px;
+      left: 56px;
+      display: block;
       color: var(--_soft);
       font-size: 12px;
     }

@@ -13,7 +13,7 @@ export function voterPill({ id, status }: NodeView, { scene, text }: Picture): T
   const candidate = text.candidates[voter.role];
   if (candidate) return pill(`${candidate}: ${text.votes(voter.votes, voters.length)}`, "warn");
   const { votedFor = id } = voter;
-  return votedFor === id ? nothing : pill(text.votedFor(votedFor), "plain");
+  return votedFor === id || voter.role === "follower" ? nothing : pill(text.votedFor(votedFor), "plain");
 }
 
 export function metadataLog({ id }: NodeView, { scene, text }: Picture): TemplateResult | typeof nothing {
@@ -27,6 +27,7 @@ export function metadataLog({ id }: NodeView, { scene, text }: Picture): Templat
   };
   return html`<p class="metadata-log">
     <span class="note">${text.metadataLog}</span>
+    ${voter.firstOffset > 0 ? html`<i class="chip">⋯</i>` : nothing}
     ${Array.from({ length: Math.max(...voters.map(({ log }) => log.length)) }, cell)}
   </p>`;
 }

@@ -301,6 +301,16 @@ export const filesStyles = css`
   .deleted .record b {
     text-decoration: line-through;
   }
+  .record.gap {
+    font: 12px var(--_mono);
+    text-align: center;
+  }
+  .record.gap b {
+    min-width: 30px;
+    border: 1.5px dotted var(--_lane);
+    border-radius: 6px;
+    background: none;
+  }
   .tombstone b {
     font-style: italic;
   }

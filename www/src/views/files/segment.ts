@@ -79,9 +79,13 @@ export function strip(card: Card, context: Context): TemplateResult {
       : html`<button class="more" aria-label=${text.otherBatches(count)} ?disabled=${!go} @click=${opens(position)}>
           ⋯
         </button>`;
+  // A segment is named after its first offset, also once compaction has removed that.
+  const first = skipped === 0 ? parseInt(file.name, 10) : NaN;
+  const batch = (info: BatchInfo, index: number): TemplateResult =>
+    html`${gap((batches[index - 1]?.lastOffset ?? first - 1) + 1, info.baseOffset)}
+    ${batchButton(info, card, context, opens(info.position))}`;
   return html`<div class="strip">
-    ${more(previous, skipped)} ${batches.map((batch) => batchButton(batch, card, context, opens(batch.position)))}
-    ${more(next, total - skipped - batches.length)}
+    ${more(previous, skipped)} ${batches.map(batch)} ${more(next, total - skipped - batches.length)}
     ${
       damage
         ? html`<button
@@ -110,6 +114,12 @@ export function strip(card: Card, context: Context): TemplateResult {
   </div>`;
 }
 
+/** The offsets from `from` to before `to`, which have no record. */
+function gap(from: number, to: number): TemplateResult | typeof nothing {
+  if (!(from < to)) return nothing;
+  return html`<span class="record gap"><i>${to - from > 1 ? `${from}–${to - 1}` : from}</i><b></b></span>`;
+}
+
 export function isUnflushed(batch: BatchInfo, file: FileInfo): boolean {
   return !file.isTemporary && batch.position + batch.size > file.flushed;
 }
@@ -120,15 +130,17 @@ function batchButton(batch: BatchInfo, card: Card, { cells, text, go }: Context,
   const [unflushed, removed] = [isUnflushed(batch, card.file), card.removed?.(batch) ?? []];
   const cell = (offset: number | string, label: string, classes = {}): TemplateResult =>
     html`<span class=${classMap({ record: true, ...classes })}><i>${offset}</i><b>${label}</b></span>`;
-  const content = records.map((record) =>
+  const content = records.flatMap((record, index) => [
+    gap((records[index - 1]?.offset ?? baseOffset - 1) + 1, record.offset),
     cell(record.offset, label(record, cells), {
       removed: removed.includes(record.offset),
       tombstone: record.value === undefined,
     }),
-  );
+  ]);
   if (commits !== undefined) content.push(cell(baseOffset, commits ? text.commit : text.abort, { control: true }));
   else if (recordCount <= 0) content.push(cell(baseOffset, text.noRecords, { control: true }));
   else if (recordCount > records.length) content.push(cell(`…${lastOffset}`, `+${recordCount - records.length}`));
+  else content.push(gap((records.at(-1)?.offset ?? lastOffset) + 1, lastOffset + 1));
   const description = [
     text.batch(baseOffset, lastOffset, position, size),
     unflushed && text.legend.unflushed,
