@@ -38,17 +38,21 @@ fn solved_at(session: &mut Session, until_us: i64) -> Option<i64> {
     (0..=until_us).step_by(INTERVAL_US as usize).find(|us| state_at(session, *us) == ChallengeState::Solved)
 }
 
-/// Plays the solution, then no actions, then each shortcut, which must end in its given state.
-fn check(name: &str, shortcuts: &[(&[&str], ChallengeState)]) {
-    let solution = open(name, &[]).challenge().unwrap().unwrap().solution;
-    let mut session = open(name, &solution);
+/// Returns a time at which the challenge is still solved.
+fn check_solution(name: &str, solution: &[String]) -> i64 {
+    let mut session = open(name, solution);
     assert_eq!(session.link_actions().len(), solution.len());
-    let solved_us = solved_at(&mut session, LIMIT_US).expect("the solution must reach the goal");
+    let solved_us = solved_at(&mut session, LIMIT_US).unwrap_or_else(|| panic!("not solved by {solution:?}"));
     let until_us = solved_us + STABLE_US;
-    assert_eq!(state_at(&mut session, until_us), ChallengeState::Solved, "after {solved_us} us");
+    assert_eq!(state_at(&mut session, until_us), ChallengeState::Solved, "{solution:?} after {solved_us} us");
     assert!(session.actions().iter().all(|action| action.error.is_none()), "{:?}", session.actions());
     assert!(session.actions().iter().all(|action| action.us <= solved_us), "solved early, at {solved_us} us");
+    until_us
+}
 
+/// Plays the solution, then no actions, then each shortcut, which must end in its given state.
+fn check(name: &str, shortcuts: &[(&[&str], ChallengeState)]) {
+    let until_us = check_solution(name, &open(name, &[]).challenge().unwrap().unwrap().solution);
     assert_eq!(solved_at(&mut open(name, &[]), until_us), None, "without actions");
     for (actions, state) in shortcuts {
         let mut session = open(name, &actions.iter().map(ToString::to_string).collect::<Vec<_>>());
@@ -58,9 +62,14 @@ fn check(name: &str, shortcuts: &[(&[&str], ChallengeState)]) {
 }
 
 /// Each line of `shortcuts.txt` beside an experiment is the expected state and link actions, separated by ` | `.
+/// Each line of `solutions.txt` is the link actions of another solution.
 fn check_with_shortcuts(name: &str) {
-    let path = format!("{}/book/experiments/{name}/shortcuts.txt", env!("CARGO_MANIFEST_DIR"));
-    let text = std::fs::read_to_string(path).unwrap();
+    let directory = format!("{}/book/experiments/{name}", env!("CARGO_MANIFEST_DIR"));
+    let solutions = std::fs::read_to_string(format!("{directory}/solutions.txt")).unwrap();
+    for line in solutions.lines().filter(|line| !line.starts_with('#')) {
+        check_solution(name, &line.split(" | ").map(String::from).collect::<Vec<_>>());
+    }
+    let text = std::fs::read_to_string(format!("{directory}/shortcuts.txt")).unwrap();
     let lines: Vec<Vec<&str>> =
         text.lines().filter(|line| !line.starts_with('#')).map(|line| line.split(" | ").collect()).collect();
     let state = |word| match word {
