@@ -34,8 +34,11 @@ impl<'a> Snapshot<'a> {
 
     /// A group's lag so far, twice a second, each with its instant.
     pub(super) fn lag_samples(&self, group: &str) -> impl DoubleEndedIterator<Item = (i64, i64)> {
-        let samples = self.run.samples_before(self.ordinal);
-        samples.filter_map(move |sample| Some((sample.us, sample.lag.iter().find(|(id, _)| id == group)?.1)))
+        self.run.lag_samples(group, self.ordinal)
+    }
+
+    pub(super) fn peak_lag(&self, group: &str) -> Option<i64> {
+        self.run.peak_lag(group, self.ordinal)
     }
 
     /// An event that has happened, unless a live run has discarded it.

@@ -74,6 +74,18 @@ fn a_position_is_the_offset_after_the_last_record_received() {
 }
 
 #[test]
+fn the_peak_lag_is_never_below_the_lag() {
+    let scenes = shots(&mut lesson("consumer-lag", &[("retention", "short")]));
+    let peaks = scenes.iter().filter_map(|scene| {
+        let peak = scene["counters"].as_array()?.iter().find(|counter| counter["label"]["en"] == "peak lag")?;
+        Some((peak["value"].as_i64()?, scene["totals"]["lag"].as_i64()?))
+    });
+    let (peaks, lags): (Vec<_>, Vec<_>) = peaks.unzip();
+    assert!(peaks.len() > 5 && peaks.is_sorted(), "{peaks:?}");
+    assert!(peaks.iter().zip(&lags).all(|(peak, lag)| peak >= lag), "{peaks:?} {lags:?}");
+}
+
+#[test]
 fn the_broker_rejects_the_sequence_number_of_a_retry_that_it_has_written() {
     let rejection = |lost| {
         let mut session = lesson("idempotent-producer", &[("enable.idempotence", "true"), ("lost", lost)]);

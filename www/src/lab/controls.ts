@@ -73,7 +73,8 @@ export function knobs(state: RunState, language: Language): TemplateResult {
   </div>`;
 }
 
-export function transport(player: Player, language: Language): TemplateResult {
+/** `next` is what the host page offers at the end. */
+export function transport(player: Player, language: Language, next: unknown): TemplateResult {
   const text = labMessages[language];
   const { playback, isAtStart, isAtEnd } = player;
   const { step, lesson, position } = player.run.state;
@@ -90,7 +91,7 @@ export function transport(player: Player, language: Language): TemplateResult {
     >
       ${isAtEnd ? text.restart : forward}
     </button>
-    ${isAtEnd && step !== undefined ? onward(player.run.state, language) : nothing}
+    ${isAtEnd && step !== undefined ? (tryKnob(player.run.state, language) ?? next) : nothing}
     <button
       class="square"
       aria-label=${playback.playing ? text.pause : text.play}
@@ -103,10 +104,9 @@ export function transport(player: Player, language: Language): TemplateResult {
   </div>`;
 }
 
-/** The knob to try, or else what the host page offers next. */
-function onward(state: RunState, language: Language): TemplateResult {
+function tryKnob(state: RunState, language: Language): TemplateResult | undefined {
   const { knob, value = "" } = suggestion(state) ?? {};
-  if (!knob) return html`<slot name="next"></slot>`;
+  if (!knob) return undefined;
   const label = labMessages[language].tryKnob(choiceText(knob, value, language));
   const action = { kind: "knob", name: knob.name, value } as const;
   return html`<button class="primary onward" title=${label} @click=${onFirstClick({ do: "apply", action })}>

@@ -54,6 +54,8 @@ export interface Surroundings {
   /** A record's details get a pane beside the picture. */
   hasRecordOpen?: boolean;
   popover?: unknown;
+  /** What the host page offers at the end of a lesson. */
+  next?: unknown;
   /** Replaces the Sequence tab's element in a picture without script. */
   staticSequence?: TemplateResult | undefined;
 }
@@ -81,7 +83,7 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
       ${surroundings.hasRecordOpen ? html`<div class="pane"></div>` : nothing}
     </div>
     ${counters(scene, language)} ${narration(player, scene, language, split || shown === "cluster")}
-    ${transport(player, language)} ${footer(player, language)} ${stepList(state.timeline, language)}
+    ${transport(player, language, surroundings.next)} ${footer(player, language)} ${stepList(state.timeline, language)}
     ${popover ?? nothing}
   `;
   const isPlain = state.step !== undefined && !state.lesson.details.includes("controls") && !player.hasExplored;

@@ -59,7 +59,7 @@ export class Room implements ReactiveController {
     const cluster = this.#host.renderRoot.querySelector(".cluster");
     const brokers = cluster?.querySelector(".brokers");
     if (!cluster || !brokers || brokers.clientWidth === 0) return;
-    this.#cards.keep(cluster, [period, cluster.clientWidth]);
+    this.#cards.keep(cluster, [period, cluster.clientWidth, cluster.className]);
     const stacked = [...cluster.querySelectorAll(".side")].filter(
       (side) => side.clientWidth === brokers.parentElement?.clientWidth,
     );

@@ -401,6 +401,7 @@ export class StepLab extends LitElement implements StepLabElement {
       split,
       engineStatus,
       notice: this.#notice(player.run),
+      next: html`<slot name="next"></slot>`,
       hasRecordOpen: details?.details.show === "record",
       popover: this.#popover.render(text, (view) => [view.details.show, view.render(this.sceneOf(player), language)]),
       ...(details?.details.show === "frame" && { frame: details.details.frame.id }),

@@ -190,7 +190,7 @@ impl Observer<'_> {
             GroupObservation::Committed => number(offsets.next()?.committed?),
             GroupObservation::Pending => number(offsets.next()?.pending?),
             GroupObservation::Lag => number(offsets.filter_map(|offset| offset.lag).reduce(i64::saturating_add)?),
-            GroupObservation::PeakLag => number(self.snapshot.lag_samples(id).map(|(_, lag)| lag).max()?),
+            GroupObservation::PeakLag => number(self.snapshot.peak_lag(id)?),
             GroupObservation::State => Some(Value::Text(group.state.to_string())),
             GroupObservation::Generation => number(group.generation),
             GroupObservation::Members => {

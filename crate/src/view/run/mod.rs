@@ -151,7 +151,11 @@ impl Run {
         };
         self.is_computed = !has_advanced;
         if has_advanced {
-            self.samples.update(self.recording.frontier(), &self.history);
+            let lab = self.recording.frontier();
+            self.samples.update(lab, &self.history);
+            if let Some(event) = self.recording.event(self.recording.computed() - 1).filter(|_| !self.is_live()) {
+                self.samples.update_peaks(event, lab, &self.history);
+            }
         }
         has_advanced
     }

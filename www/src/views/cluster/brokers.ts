@@ -110,7 +110,7 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
     ${only?.role ? pill(text.roles[only.role], ROLE_TONES[only.role]) : nothing} ${statusPill(node.status, picture)}
     ${node.recoveredFrom && node.status === "running" ? pill(text.recovered(node.recoveredFrom), "plain") : nothing}
     ${hasQuorum && node.activeController ? pill(text.activeController, scene.voters ? "violet" : "plain") : nothing}
-    ${voterPill(node, picture)} ${cutPill(String(node.id), picture)}
+    ${voterPill(node, picture)} ${cutPill(String(node.id), picture)} ${metadataLog(node, picture)}
   `;
   const action = cardAction(String(node.id), picture);
   return html`<div
@@ -122,7 +122,6 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
     ${action.mark}
     ${cutPeers(String(node.id), picture).length > 0 ? html`<span class="wire broken">${icon("close")}</span>` : nothing}
     ${cardHeader("broker", name, pills, { node: node.id }, picture)} ${expiringSession(node, picture)}
-    ${metadataLog(node, picture)}
     ${logs.filter((log) => !tiled.includes(log)).map(({ partition, replica, role }) => (only ? logStrip(partition, replica, picture) : namedLog(partition, replica, role, picture)))}
     ${
       tiled.length > 0

@@ -548,17 +548,18 @@ export const clusterStyles = css`
     fill: var(--_accent);
     transition: width 0.4s;
   }
-  .metadata-log {
+  .cluster .metadata-log {
     display: flex;
     align-items: center;
-    gap: 2px;
+    gap: 1px;
     height: 20px;
+    margin-left: auto;
   }
   .metadata-log .note {
     margin-right: 4px;
   }
   .metadata-log .chip {
-    min-width: 18px;
+    min-width: 14px;
     height: 16px;
     padding: 0 2px;
     border-radius: 2px;

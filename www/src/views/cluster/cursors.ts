@@ -6,13 +6,20 @@ import { fixSpacing } from "../../client-labels.js";
 import type { PartitionView, ReplicaView } from "../../engine/index.js";
 import { memberTone } from "./card.js";
 import type { Picture } from "./cluster-view.js";
-import { partitionName } from "./labels.js";
+import { isMarker, partitionName } from "./labels.js";
 
 /** Between cursors at one offset. */
 const CURSOR_GAP = 5;
 
 const isRead = ({ leader, replicas }: PartitionView, { node }: ReplicaView): boolean =>
   node === leader || replicas.length === 1;
+
+/** A consumer passes transaction markers without receiving them. */
+function pastMarkers(offset: number, replica: ReplicaView): number {
+  const isPassed =
+    offset < replica.highWatermark && replica.cells.some((cell) => cell?.offset === offset && isMarker(cell));
+  return isPassed ? pastMarkers(offset + 1, replica) : offset;
+}
 
 /** The readable offsets after the slowest position. Without a reader, a group will resume at its committed offset. */
 export function backlogOf(
@@ -23,8 +30,10 @@ export function backlogOf(
   if (!isRead(partition, replica) || !details.includes("positions")) return undefined;
   const committed = scene.groups
     .flatMap(({ protocol, offsets }) => (protocol === "share" ? [] : offsets))
-    .flatMap((offset) => (partitionName(offset.partition) === partitionName(partition) && offset.committed) || []);
-  const from = Math.min(...(partition.positions?.map(({ offset }) => offset) ?? committed));
+    .flatMap((offset) =>
+      partitionName(offset.partition) === partitionName(partition) ? (offset.committed ?? []) : [],
+    );
+  const from = pastMarkers(Math.min(...(partition.positions?.map(({ offset }) => offset) ?? committed)), replica);
   return from < replica.highWatermark ? [from, replica.highWatermark] : undefined;
 }
 
@@ -47,7 +56,10 @@ export function cursors(
   xOf: (offset: number) => number,
   { scene, layout, text, labelOf }: Picture,
 ): SVGTemplateResult[] {
-  const positions = (isRead(partition, replica) && partition.positions) || [];
+  const positions = ((isRead(partition, replica) && partition.positions) || []).map(({ client, offset }) => ({
+    client,
+    offset: pastMarkers(offset, replica),
+  }));
   const half = Math.min(7, layout.rulerHeight / 2 - 0.5);
   return positions.map(({ client: name, offset }, index) => {
     const client = scene.clients.find((candidate) => candidate.name === name);

@@ -53,6 +53,8 @@ const ROW_GAP = 2;
 const SUMMARY_HEIGHT = 19;
 const TILE_HEIGHT = 20;
 const TRANSACTION_HEIGHT = 60;
+/** In a narrower card, the metadata log wraps below the header. */
+const VOTER_HEADER_WIDTH = 440;
 const VOTER_HEIGHT = 20;
 const REJECTION_HEIGHT = 20;
 const SQUARE_WIDTH_MAX = 40;
@@ -63,7 +65,7 @@ const NAME_WIDTH_MAX = 104;
 /** Wider cells are not worth showing fewer than this many. */
 const COLUMNS_WANTED = 7;
 /** The largest size also enlarges the cards, so it is for nearly empty pictures. */
-const HUGE_SPARE_MIN = 150;
+const HUGE_SPARE_MIN = 130;
 const HUGE_HEADER_HEIGHT = 60;
 const HUGE_CLIENTS_MAX = 2;
 /** The engine never elides a log to fewer. */
@@ -131,7 +133,7 @@ export function layoutOf(
   const stripWidth = Math.max(120, space.width - CARD_PADDING_X - nameWidth);
   const brokers = nodes.filter(({ broker }) => broker).length;
   const extras =
-    (scene.voters?.length ?? 0) * VOTER_HEIGHT + (lesson.details.includes("sequence-numbers") ? REJECTION_HEIGHT : 0);
+    (space.width < VOTER_HEADER_WIDTH ? (scene.voters?.length ?? 0) * VOTER_HEIGHT : 0) + (lesson.details.includes("sequence-numbers") ? REJECTION_HEIGHT : 0);
   const room =
     space.height - extras - brokers * CARD_HEIGHT - transactional * TRANSACTION_HEIGHT - shareRows * SHARE_ROW_HEIGHT;
 
