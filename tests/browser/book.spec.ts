@@ -4,7 +4,7 @@ import type { Page } from "@playwright/test";
 
 import type { BookSections } from "../../www/src/site/book-files.js";
 import type { Catalog } from "../../www/src/site/catalog.js";
-import { SITE, button, expect, test } from "./host.js";
+import { SITE, button, expect, test, nextButton } from "./host.js";
 import { axeViolations } from "./lab.js";
 
 /** The static pictures are in closed shadow roots, which locators cannot enter. */
@@ -73,7 +73,7 @@ for (const width of [1400, 390])
 test("the lab is as wide as the text, and the contents do not cover it", async ({ page }) => {
   await page.goto("/book/en/acks.html");
   const lab = page.locator("step-lab").first();
-  await expect(button(lab, "Next")).toBeVisible();
+  await expect(nextButton(lab)).toBeVisible();
   for (const width of [1100, 1381, 1400, 1920]) {
     await page.setViewportSize({ width, height: 900 });
     await expect(lab).toHaveCSS("width", "720px");
@@ -100,7 +100,7 @@ test("the chapter fetches only the experiment that is in view", async ({ page })
   const fetched: string[] = [];
   page.on("request", (request) => fetched.push(...(/[\w-]+\.bin$/.exec(request.url()) ?? [])));
   await page.goto("/book/en/acks.html");
-  await button(page.locator("step-lab").first(), "Next").click();
+  await nextButton(page.locator("step-lab").first()).click();
   expect(fetched).toEqual(["acks-and-broker-crash.bin"]);
 });
 
@@ -265,7 +265,7 @@ test("on paper a chapter has its answers, dark text and no navigation, and nothi
 
 test("a lab prints as its result with all its steps, also if it has not loaded", async ({ page }) => {
   await page.goto("/book/en/acks.html");
-  await expect(button(page, "Next")).toBeVisible();
+  await expect(nextButton(page)).toBeVisible();
   await page.emulateMedia({ media: "print" });
   await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
   const printed = page.locator('.printed:has(+ [experiment="acks-and-failover"])');

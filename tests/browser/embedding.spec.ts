@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 
 import { LESSON } from "../support/doc-examples.js";
-import { CSP, SITE, button, changeSetting, expect, test } from "./host.js";
+import { CSP, SITE, button, changeSetting, expect, test, nextButton } from "./host.js";
 
 test("importing the script under Node does not throw", () => {
   const script = new URL("../../www/dist/step-lab.js", import.meta.url).href;
@@ -86,7 +86,7 @@ test("attributes choose the file, knobs, step, view, language and theme", async 
 test("events report the position, the answer and the knobs", async ({ page, host, events }) => {
   host.files.set("/blog/mine.toml", LESSON);
   await host.open('<step-lab src="mine.toml"></step-lab>');
-  await button(page, "Next").click();
+  await nextButton(page).click();
   await page.locator(".choices button").last().click();
   await page.getByRole("radio", { name: "all" }).click();
   await expect

@@ -92,3 +92,6 @@ export async function changeSetting(page: Page, key: string, value: string): Pro
   await page.keyboard.press("Enter");
   await expect(page.locator(".comparison")).toContainText(`${key}=${value}`);
 }
+
+/** A lab's main button, whose words name the next step. */
+export const nextButton = (scope: Page | Locator): Locator => scope.locator(".transport .next");

@@ -3,7 +3,7 @@ import AxeBuilder from "@axe-core/playwright";
 import type { Locator, Page } from "@playwright/test";
 
 import type { LabStatus } from "../../www/src/lab/step-lab.js";
-import { button, expect, test as base, type LabEvent } from "./host.js";
+import { button, expect, nextButton, test as base, type LabEvent } from "./host.js";
 
 export { expect };
 
@@ -16,6 +16,7 @@ export const PHONE = { width: 390, height: 800 };
 export class Lab {
   readonly page: Page;
   readonly element: Locator;
+  readonly next: Locator;
   readonly narration: Locator;
   readonly comparison: Locator;
   readonly popover: Locator;
@@ -25,6 +26,7 @@ export class Lab {
   constructor(page: Page, events: LabEvent[], openHost: (body: string, suffix: string) => Promise<void>) {
     this.page = page;
     this.element = page.locator("step-lab").first();
+    this.next = nextButton(this.element);
     this.narration = this.element.locator(".narration");
     this.comparison = this.element.locator(".comparison");
     this.popover = this.element.getByRole("dialog");

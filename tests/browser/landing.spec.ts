@@ -2,7 +2,7 @@
 import AxeBuilder from "@axe-core/playwright";
 
 import type { Catalog } from "../../www/src/site/catalog.js";
-import { SITE, button, changeSetting, expect, test as base } from "./host.js";
+import { SITE, button, changeSetting, expect, test as base, nextButton } from "./host.js";
 
 const test = base.extend<{ catalog: Catalog; landing: string }>({
   catalog: async ({ request }, use) => use((await (await request.get("/experiments/index.json")).json()) as Catalog),
@@ -41,7 +41,7 @@ test("a host page fetches the lists only if it has <step-index>", async ({ page,
   const fetched: string[] = [];
   page.on("request", (request) => fetched.push(request.url()));
   await host.open('<step-lab experiment="hello"></step-lab>');
-  await expect(button(page, "Next")).toBeVisible();
+  await expect(nextButton(page)).toBeVisible();
   expect(fetched.filter((url) => /step-catalog|index\.json/.test(url))).toEqual([]);
   await host.open("<step-index></step-index>");
   await expect(page.locator(".topic").first()).toBeVisible();
@@ -81,7 +81,7 @@ test("a lesson links to the next one, and a full-size run to its lesson", async 
 
 test("switching language and reloading keep the experiment, step and knobs", async ({ page, landing }) => {
   await page.goto(`${landing}?experiment=acks-and-failover`);
-  await button(page, "Next").click();
+  await nextButton(page).click();
   await expect(page, "Back from the book returns to the step").toHaveURL(/#lab=acks-and-failover.*step=2/);
   await page.getByRole("radio", { name: "all" }).click();
   await expect(page).toHaveURL(/#lab=acks-and-failover.*acks%3Dall.*step=2/);
@@ -98,7 +98,7 @@ test("switching language and reloading keep the experiment, step and knobs", asy
 test("a link without ?experiment= opens its experiment, and follows the reader", async ({ page, landing }) => {
   await page.goto(`${landing}#lab=acks-0&v=3&seed=1&at=1000000&end=1`);
   await expect(page.locator(".transport time")).toHaveText("1.00 s");
-  await button(page, "Next").click();
+  await nextButton(page).click();
   await expect(page).toHaveURL(/#lab=acks-0&.*&at=(?!1000000&)/);
 });
 

@@ -2,7 +2,7 @@
 import type { Locator, Page } from "@playwright/test";
 
 import { button } from "./host.js";
-import { expect, test } from "./lab.js";
+import { COLUMN, PHONE, expect, test } from "./lab.js";
 
 /** Five steps. With acks=1 the leader acknowledges d, e and f, and crashes with the only copy. */
 const LESSON = "acks-and-failover";
@@ -10,12 +10,70 @@ const LESSON = "acks-and-failover";
 // Each Next then moves one step. storyboard.spec.ts has the motion between steps.
 test.use({ reducedMotion: "reduce" });
 
+test("a lesson opens before its first step, and the reader causes each step", async ({ lab }) => {
+  await lab.open(LESSON);
+  const cells = lab.element.locator('[data-shape="card 1"] .cell');
+  await expect(cells).toHaveCount(0);
+  await lab.button("Send a, b, c").click();
+  await expect(cells).toHaveText(["a", "b", "c"]);
+  await lab.button("Back").click();
+  await expect(cells).toHaveCount(0);
+  for (const name of ["Send a, b, c", "Pause brokers 2, 3", "Send d, e, f"]) await lab.button(name).click();
+  await expect(lab.next).toHaveText("Crash broker 1");
+  await lab.element.getByRole("heading", { name: "Broker 2" }).click();
+  await lab.expectStatus({ step: 3 });
+  await lab.element.getByRole("heading", { name: "Broker 1" }).click();
+  await expect(lab.element.locator('[data-shape="card 1"]')).toContainText("crashed");
+});
+
+test("on a phone, a lesson ends with its cure and then with what the page offers", async ({ lab, page, host }) => {
+  await page.setViewportSize(PHONE);
+  await host.open(`<step-lab experiment="${LESSON}" step="last"><a slot="next" href="on.html">Go on</a></step-lab>`);
+  const link = page.getByRole("link", { name: "Go on" });
+  await expect(lab.button("Try “acks=all”")).toBeInViewport({ ratio: 1 });
+  await expect(link).toBeHidden();
+  await lab.button("Try “acks=all”").click();
+  await expect(lab.comparison).toContainText("lost 3 → 0");
+  await expect(link).toBeInViewport({ ratio: 1 });
+});
+
+test("the first lesson shows its other controls at its last step", async ({ lab }) => {
+  await lab.open("topics-and-offsets");
+  for (const control of [lab.tab("Sequence"), lab.knob("the end"), lab.button("Share")])
+    await expect(control).toBeHidden();
+  await lab.press("End");
+  await lab.button("Back").click();
+  for (const control of [lab.tab("Sequence"), lab.knob("the end"), lab.button("Share")])
+    await expect(control).toBeVisible();
+});
+
+for (const viewport of [COLUMN, PHONE, { width: 1000, height: 650 }])
+  test(`at ${viewport.width} px, a why reads forwards and covers no card`, async ({ lab, page }) => {
+    await page.setViewportSize(viewport);
+    await lab.open("consumer-lag", 'knobs="retention=short" step="last"');
+    await lab.button("Why was b1 never read?").click();
+    await expect(lab.popover).toContainText("retention does not wait for consumers");
+    await expect(lab.popover.getByRole("listitem")).toContainText([
+      "called send()",
+      "wrote",
+      "acknowledged",
+      "deleted the records before offset",
+      "continued at offset",
+    ]);
+    const [why, picture] = await Promise.all([
+      lab.popover.boundingBox(),
+      lab.element.locator(".cluster").boundingBox(),
+    ]);
+    if (!why || !picture) throw new Error("both must be visible");
+    expect(why.x >= picture.x + picture.width - 1 || why.y >= picture.y + picture.height - 1).toBe(true);
+  });
+
 test("a prediction gets its verdict at the last step, and not before", async ({ lab }) => {
   await lab.open(LESSON, 'step="2"');
   const verdict = lab.narration.locator(".verdict");
   await lab.button("Yes").click();
   await expect(lab.button("Yes")).toHaveAttribute("aria-pressed", "true");
-  await lab.button("Next").click();
+  await lab.next.click();
   await lab.expectStatus({ step: 3 });
   await expect(verdict).toHaveCount(0);
   await lab.button("Step 5 of 5").click();
@@ -24,7 +82,7 @@ test("a prediction gets its verdict at the last step, and not before", async ({ 
   await lab.button("Step 2 of 5").click();
   await lab.knob("all").click();
   await lab.expectStatus({ step: 2, knobs: { acks: "all" } });
-  await expect(lab.comparison, "it would answer the question").toHaveCount(0);
+  await expect(lab.comparison, "it would answer the question").not.toContainText("lost");
   await expect(lab.button("Yes")).toHaveAttribute("aria-pressed", "false");
   await lab.button("Yes").click();
   await lab.press("End");
@@ -65,7 +123,8 @@ async function tabTo(page: Page, target: Locator, key = "Tab"): Promise<void> {
 test("a whole lesson works by keyboard alone", async ({ lab, page }) => {
   const { keyboard } = page;
   await lab.open(LESSON);
-  await tabTo(page, lab.button("Next"));
+  await tabTo(page, lab.next);
+  await keyboard.press("Enter");
   await keyboard.press("Enter");
   await tabTo(page, lab.button("No"), "Shift+Tab");
   await keyboard.press("Space");
@@ -108,7 +167,8 @@ test("a whole lesson works by keyboard alone", async ({ lab, page }) => {
 test("keys in a lab do not turn the book's page or open its search", async ({ lab, page }) => {
   await page.goto(`/book/en/experiments/${LESSON}.html`);
   const address = page.url();
-  await lab.button("Next").press("ArrowRight");
+  await lab.next.press("ArrowRight");
+  await page.keyboard.press("ArrowRight");
   await lab.expectStatus({ step: 2 });
   await page.keyboard.press("ArrowLeft");
   await lab.expectStatus({ step: 1 });
@@ -153,11 +213,11 @@ for (const reducedMotion of ["no-preference", "reduce"] as const)
 
 test("two labs on one page keep their own language and position", async ({ lab, page, host }) => {
   await host.open(
-    `<step-lab experiment="${LESSON}"></step-lab><p lang="zh-CN"><step-lab experiment="${LESSON}"></step-lab></p>`,
+    `<step-lab experiment="${LESSON}" step="1"></step-lab><p lang="zh-CN"><step-lab experiment="${LESSON}"></step-lab></p>`,
   );
   const chinese = page.locator("step-lab").last();
   await chinese.scrollIntoViewIfNeeded();
-  await button(chinese, "下一步").press("End");
+  await button(chinese, "发送 a、b、c").press("End");
   await button(chinese, "d 为什么丢了？").click();
   await expect(chinese.locator("step-why")).toContainText("因为");
   for (const part of [chinese.locator("section.lab"), chinese.locator("step-why")])

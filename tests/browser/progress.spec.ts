@@ -1,7 +1,7 @@
 // The landing page and the book remember finished lessons. The elements in a host page do not.
 import type { Locator, Page } from "@playwright/test";
 
-import { button, expect, test } from "./host.js";
+import { button, expect, test, nextButton } from "./host.js";
 
 async function finish(lab: Locator): Promise<void> {
   await lab.scrollIntoViewIfNeeded();
@@ -15,7 +15,7 @@ const storedKeys = (page: Page): Promise<string[]> => page.evaluate(() => Object
 
 test("a lesson is finished at its last step, on the landing page or in the book", async ({ page }) => {
   await page.goto("/?experiment=topics-and-offsets");
-  await button(page, "Next").click();
+  await nextButton(page).click();
   await expect(page.locator('.stepper [aria-current="step"]')).toHaveText("2");
   expect(await storedKeys(page)).toEqual([]);
   await finish(page.locator("step-lab"));

@@ -2,7 +2,7 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { Page } from "@playwright/test";
 
-import { expect, test, type Lab } from "./lab.js";
+import { COLUMN, PHONE, expect, test, type Lab } from "./lab.js";
 
 const LESSON = "acks-and-failover";
 const ENGINE = /steplog_bg-[\w-]+\.wasm/;
@@ -43,7 +43,7 @@ test("a follower gets its records before it is shown as in sync", async ({ lab }
   await lab.open("in-sync-replicas", 'step="4"');
   const card = '[data-shape="card 2"]';
   const pictures = await play(lab, { message: ".message", cells: `${card} .cell`, role: `${card} .pill` });
-  const fetched = pictures.findIndex(({ message }) => message?.startsWith("Fetch response bcd"));
+  const fetched = pictures.findIndex(({ message }) => message?.startsWith("Broker 1 → Broker 2 Fetch response bcd"));
   const appended = pictures.findIndex(({ cells }) => cells === "a|b|c|d");
   const inSync = pictures.findIndex(({ role }) => role === "in sync");
   expect(pictures[0]).toMatchObject({ cells: "a", role: "out of sync|paused" });
@@ -69,7 +69,7 @@ test("Pause holds the picture, and a second Next skips to the end of the step", 
   await expect(lab.button("Play")).toBeVisible();
   await expect(traffic).toHaveCount(1);
   await expect(lab.counter("acknowledged")).toHaveText("3");
-  await lab.button("Next").click();
+  await lab.next.click();
   await expect(traffic).toHaveCount(0);
   await expect(lab.counter("acknowledged")).toHaveText("6");
   await lab.expectStatus({ step: 3 });
@@ -96,7 +96,7 @@ for (const lang of ["en", "zh"])
   });
 
 test("the article “a” is not taken for the record a", async ({ lab }) => {
-  await lab.open("in-sync-replicas");
+  await lab.open("in-sync-replicas", 'step="1"');
   await expect(lab.narration.locator(".name.good", { hasText: /^a$/ })).toHaveCount(1);
   await lab.open("in-sync-replicas", 'step="2"');
   await expect(lab.narration).toContainText("A follower in the ISR");
@@ -131,7 +131,7 @@ test("the engine is fetched when the reader points at something that needs it", 
   const fetched: string[] = [];
   page.on("request", (request) => fetched.push(request.url()));
   await lab.open(LESSON);
-  await lab.button("Next").hover();
+  await lab.next.hover();
   expect(fetched.filter((url) => ENGINE.test(url) || url.includes("/experiments/"))).toEqual([]);
   await lab.tab("Sequence").hover();
   await expect.poll(() => fetched.some((url) => ENGINE.test(url))).toBe(true);
@@ -160,7 +160,7 @@ test("a storyboard of another version is ignored", async ({ lab, page }) => {
       body: gzipSync(text.replace('"version":"', '"version":"0').replaceAll("Broker 1", "Outdated")),
     });
   });
-  await lab.open(LESSON);
+  await lab.open(LESSON, 'step="1"');
   await expect(lab.narration).toContainText("Broker 1, the leader");
 });
 
@@ -174,7 +174,7 @@ test("an author's lesson plays too", async ({ lab, host }) => {
   await host.open('<step-lab src="mine.toml"></step-lab>');
   await lab.ready();
   const messages = (await play(lab, { message: ".message" })).map(({ message }) => message).filter(Boolean);
-  expect(messages).toEqual(["Produce x", "Produce response x"]);
+  expect(messages).toEqual(["P → Broker 1 Produce x", "Broker 1 → P Produce response x"]);
 });
 
 test("on paper a lab has its picture and all steps, and no controls", async ({ lab, page }) => {
@@ -182,11 +182,11 @@ test("on paper a lab has its picture and all steps, and no controls", async ({ l
   await page.emulateMedia({ media: "print" });
   await expect(lab.element.getByRole("listitem")).toHaveCount(5);
   await expect(lab.element.locator(".card.broker").last()).toBeVisible();
-  await expect(lab.button("Next")).toBeHidden();
+  await expect(lab.next).toBeHidden();
 });
 
 test("the Files tab plays a step too", async ({ lab }) => {
-  await lab.open("flush-and-power-cut");
+  await lab.open("flush-and-power-cut", 'step="1"');
   await expect(lab.element.locator("step-files .picture")).toBeVisible();
   const counts = await lab.element.evaluate(async (lab) => {
     const root = lab.shadowRoot as ShadowRoot;
@@ -203,21 +203,76 @@ test("the Files tab plays a step too", async ({ lab }) => {
   await expect(lab.element.locator("step-files")).toContainText("val-9");
 });
 
-test("on a phone, the messages of a round do not cover each other", async ({ lab, page }) => {
-  await page.setViewportSize({ width: 390, height: 800 });
-  await lab.open("partition-assignment", 'step="2"');
-  const overlaps = await lab.element.evaluate(async (lab) => {
-    const root = lab.shadowRoot as ShadowRoot;
-    const overlaps = new Set<boolean>();
-    root.querySelector<HTMLElement>(".next")?.click();
-    do {
-      await new Promise(requestAnimationFrame);
-      const boxes = [...root.querySelectorAll(".message")].map((label) => label.getBoundingClientRect());
-      for (const [index, one] of boxes.entries())
-        for (const { left, right, top, bottom } of boxes.slice(0, index))
-          overlaps.add(one.left < right && left < one.right && one.top < bottom && top < one.bottom);
-    } while (root.querySelector(".traffic"));
-    return [...overlaps];
+for (const viewport of [COLUMN, PHONE])
+  for (const [name, step] of [
+    [LESSON, 1],
+    ["keys-and-partitions", 2],
+    ["partition-assignment", 3],
+  ] as const)
+    test(`at ${viewport.width} px, what moves in ${name} covers no text, and no card shrinks`, async ({
+      lab,
+      page,
+    }) => {
+      await page.setViewportSize(viewport);
+      await lab.open(name, step > 1 ? `step="${step - 1}"` : "");
+      const seen = await lab.element.evaluate(async (lab) => {
+        const root = lab.shadowRoot as ShadowRoot;
+        const [covered, shrunk, heights] = [new Set<string>(), new Set<string>(), new Map<Element, number>()];
+        let moved = 0;
+        root.querySelector<HTMLElement>(".next")?.click();
+        do {
+          await new Promise(requestAnimationFrame);
+          const texts = [...root.querySelectorAll(".cluster :is(h3, .note, .pill, .chip, .cell, .log-name)")];
+          for (const label of root.querySelectorAll(".moving, .timer")) {
+            const one = label.getBoundingClientRect();
+            moved++;
+            for (const text of texts) {
+              const { left, right, top, bottom } = text.getBoundingClientRect();
+              const overlap = [
+                Math.min(one.right, right) - Math.max(one.left, left),
+                Math.min(one.bottom, bottom) - Math.max(one.top, top),
+              ];
+              // The box of a text is larger than its letters.
+              if (Math.min(...overlap) > 3) covered.add(text.textContent.trim());
+            }
+          }
+          for (const card of root.querySelectorAll<HTMLElement>(".side .card")) {
+            if (card.offsetHeight < (heights.get(card) ?? 0)) shrunk.add(card.dataset["shape"] ?? "");
+            heights.set(card, card.offsetHeight);
+          }
+        } while (root.querySelector(".traffic"));
+        return { covered: [...covered], shrunk: [...shrunk], hasMoved: moved > 0 };
+      });
+      expect(seen).toEqual({ covered: [], shrunk: [], hasMoved: true });
+    });
+
+test("a caption appears only with its result, and until then the lab says what is being done", async ({ lab }) => {
+  await lab.open(LESSON, 'step="2"');
+  const pictures = await play(lab, {
+    caption: ".narration > :not(.pending) > p",
+    doing: ".doing .action",
+    acknowledged: ".counters p:first-child b",
   });
-  expect(overlaps).toEqual([false]);
+  expect(pictures[0]).toEqual({ caption: "", doing: "Sending d, e, f…", acknowledged: "3" });
+  expect(pictures.filter(({ caption }) => caption)).toEqual([pictures.at(-1)]);
+  expect(pictures.at(-1)).toMatchObject({ doing: "", acknowledged: "6" });
+});
+
+test("a knob replays from the first step that differs, and compares at the end", async ({ lab, events }) => {
+  await lab.open("consumer-groups", 'step="last"');
+  const earlier = events.length;
+  await lab.element.locator(".onward").click();
+  await expect(lab.element.locator(".doing")).toBeVisible();
+  await expect(lab.comparison).not.toContainText("At the end");
+  await expect(lab.comparison).toContainText("At the end", { timeout: 30_000 });
+  const steps = events.slice(earlier).map(({ detail }) => detail["step"] as number);
+  expect(Math.min(...steps)).toBe(2);
+  await lab.expectStatus({ step: 4, knobs: { group: "audit" } });
+});
+
+test("the timer of a lock shows the time that the lock has left", async ({ lab }) => {
+  await lab.open("share-lock-timeout", 'step="3"');
+  const pictures = await play(lab, { timer: ".wait time", lock: ".strip.share" });
+  const { timer = "", lock } = pictures.find(({ timer }) => timer) ?? {};
+  expect(lock).toContain(`${Math.ceil(parseFloat(timer))} s`);
 });

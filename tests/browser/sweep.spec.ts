@@ -75,6 +75,12 @@ async function visit(lab: Lab, name: string, screen: (typeof SCREENS)[number]): 
   expect(first, name).toBe(stepCount > 0 ? 1 : undefined);
   if (isListed) expect(stepCount, name).toBeGreaterThan(0);
   await check("opening");
+  if (stepCount > 0) {
+    // The status names step 1 already, so there is no event to wait for.
+    await element.evaluate((lab) => lab.setAttribute("step", "1"));
+    await expect(element.locator('.stepper [aria-current="step"]')).toHaveText("1");
+    await check("step 1");
+  }
   for (let step = 2; step <= stepCount; step++) {
     expect(await moveBy(element, { step: String(step) }), name).toMatchObject({ step });
     await check(`step ${step}`);
