@@ -72,7 +72,10 @@ public class Executors {
     public static Callable<Object> callable(Runnable task) { return callable(task, null); }
     public static <T> Callable<T> callable(Runnable task, T result) {
         Objects.requireNonNull(task);
-        return () -> { task.run(); return result; };
+        return new Callable<T>() {
+            public T call() { task.run(); return result; }
+            public String toString() { return super.toString() + "[Wrapped task = " + task + "]"; }
+        };
     }
     /** A name that ends in a hyphen gets a number. */
     static ThreadFactory factory(String name, boolean daemon) {

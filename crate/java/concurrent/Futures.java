@@ -50,10 +50,7 @@ public class FutureTask<V> extends Outcome<V> implements Runnable {
     private boolean wasCancelled;
 
     public FutureTask(Callable<V> task) { this.task = Objects.requireNonNull(task); }
-    public FutureTask(Runnable task, V result) {
-        this(() -> { task.run(); return result; });
-        Objects.requireNonNull(task);
-    }
+    public FutureTask(Runnable task, V result) { this(Executors.callable(task, result)); }
     public boolean isCancelled() { return wasCancelled; }
     public boolean cancel(boolean mayInterrupt) {
         if (!settle(null, new CancellationException())) return false;
@@ -61,6 +58,11 @@ public class FutureTask<V> extends Outcome<V> implements Runnable {
         return wasCancelled = true;
     }
     public void run() { attempt(true); }
+    public String toString() {
+        String done = failure == null ? "Completed normally" : "Completed exceptionally: " + failure;
+        String status = wasCancelled ? "Cancelled" : isSettled ? done : "Not completed, task = " + task;
+        return super.toString() + "[" + status + "]";
+    }
     void attempt(boolean isLast) {
         if (isSettled || runner != null) return;
         runner = Thread.currentThread();

@@ -63,7 +63,12 @@ public abstract class Enum<E extends Enum<E>> implements Comparable<E>, Serializ
     }
     public final String name() { return name; }
     public final int ordinal() { return ordinal; }
-    public final int compareTo(E other) { return ordinal - other.ordinal(); }
+    public final int compareTo(E other) {
+        if (Vm.classOf(this) != Vm.classOf(other) && getDeclaringClass() != other.getDeclaringClass()) {
+            throw new ClassCastException();
+        }
+        return ordinal - other.ordinal();
+    }
     public final Class<E> getDeclaringClass() {
         int parent = Vm.superclass(Vm.classOf(this));
         return (Class<E>) Class.of(parent == Enum.class.type ? Vm.classOf(this) : parent);

@@ -61,9 +61,18 @@ public final class Stream<T> implements AutoCloseable {
         }, false);
     }
     public static <T> Stream<T> concat(Stream<? extends T> a, Stream<? extends T> b) {
-        Stream<T> both = Stream.<Stream<? extends T>>of(a, b).flatMap(part -> part);
-        if (a.size != null && b.size != null) both.size = () -> a.size.getAsLong() + b.size.getAsLong();
-        return both;
+        Iterable<T> both = new Iterable<T>() {
+            public void forEach(Consumer<? super T> action) { a.forEach(action); b.forEach(action); }
+            public Iterator<T> iterator() {
+                Iterator<? extends T> head = a.iterator(), tail = b.iterator();
+                return new Iterator<T>() {
+                    public boolean hasNext() { return head.hasNext() || tail.hasNext(); }
+                    public T next() { return head.hasNext() ? head.next() : tail.next(); }
+                };
+            }
+        };
+        LongSupplier size = a.size == null || b.size == null ? null : () -> a.size.getAsLong() + b.size.getAsLong();
+        return StreamSupport.stream(new Traversal<T>(both, size), false);
     }
 
     public Stream<T> filter(Predicate<? super T> p) { return select((e, to) -> { if (p.test(e)) to.emit(e); }); }

@@ -1,22 +1,33 @@
 // The static methods of Collections.
 package java.util;
 
+import java.util.function.*;
+
 public final class Collections {
-    private static final List<Object> NO_ELEMENTS = repeat(0, null, "");
+    private static final List<Object> NO_ELEMENTS = new Copies<Object>(0, null, "");
+    private static final Set<Object> NO_MEMBERS = setOf(NO_ELEMENTS);
+    private static final Map<Object, Object> NO_ENTRIES = mapOf(Collections.<Map.Entry<Object, Object>>emptySet());
 
     private Collections() {}
     public static <T> List<T> emptyList() { return (List<T>) NO_ELEMENTS; }
-    public static <T> Set<T> emptySet() { return setOf(Collections.<T>emptyList()); }
-    public static <K, V> Map<K, V> emptyMap() { return mapOf(Collections.<Map.Entry<K, V>>emptySet()); }
+    public static <T> Set<T> emptySet() { return (Set<T>) NO_MEMBERS; }
+    public static <K, V> Map<K, V> emptyMap() { return (Map<K, V>) NO_ENTRIES; }
     public static <T> Iterator<T> emptyIterator() { return Collections.<T>emptyList().iterator(); }
-    public static <T> List<T> singletonList(T e) { return repeat(1, e, ", Size: 1"); }
+    public static <T> List<T> singletonList(T e) {
+        return new Copies<T>(1, e, ", Size: 1") {
+            public boolean removeIf(Predicate<? super T> filter) { throw new UnsupportedOperationException(); }
+            public boolean removeAll(Collection<?> c) { return removeEach(this, c::contains); }
+            public boolean retainAll(Collection<?> c) { return removeEach(this, kept -> !c.contains(kept)); }
+            public void sort(Comparator<? super T> c) {}
+        };
+    }
     public static <T> Set<T> singleton(T e) { return setOf(singletonList(e)); }
     public static <K, V> Map<K, V> singletonMap(K key, V value) {
         return mapOf(Collections.<Map.Entry<K, V>>singleton(new AbstractMap.SimpleImmutableEntry<K, V>(key, value)));
     }
     public static <T> List<T> nCopies(int count, T e) {
         if (count < 0) throw new IllegalArgumentException("List length = " + count);
-        return repeat(count, e, ", Size: " + count);
+        return new Copies<T>(count, e, ", Size: " + count);
     }
     public static <T> Collection<T> unmodifiableCollection(Collection<? extends T> c) {
         return new CollectionView<T>(c, Guard.UNMODIFIABLE);
@@ -68,25 +79,40 @@ public final class Collections {
         while (i.hasNext()) { T e = i.next(); if (sign * Arrays.order(order, e, best) > 0) best = e; }
         return best;
     }
-    private static <T> List<T> repeat(int count, T e, String sizeText) {
-        return new AbstractList<T>() {
-            public int size() { return count; }
-            public T get(int index) {
-                if (index < 0 || index >= count) throw new IndexOutOfBoundsException("Index: " + index + sizeText);
-                return e;
-            }
-            public void sort(Comparator<? super T> c) { if (count > 1) super.sort(c); }
-        };
-    }
     private static <T> Set<T> setOf(List<T> list) {
         return new AbstractSet<T>() {
             public int size() { return list.size(); }
             public Iterator<T> iterator() { return list.iterator(); }
+            public boolean removeIf(Predicate<? super T> filter) { return list.removeIf(filter); }
+            public boolean removeAll(Collection<?> c) { return list.removeAll(c); }
+            public boolean retainAll(Collection<?> c) { return list.retainAll(c); }
         };
     }
     private static <K, V> Map<K, V> mapOf(Set<Map.Entry<K, V>> entries) {
         return new AbstractMap<K, V>() {
             public Set<Map.Entry<K, V>> entrySet() { return entries; }
+            // These throw even if they would change nothing.
+            public V putIfAbsent(K key, V value) { return refuse(); }
+            public boolean remove(Object key, Object value) { throw new UnsupportedOperationException(); }
+            public V replace(K key, V value) { return refuse(); }
+            public boolean replace(K key, V old, V value) { throw new UnsupportedOperationException(); }
+            public V computeIfAbsent(K key, Function<? super K, ? extends V> f) { return refuse(); }
+            public V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends V> f) { return refuse(); }
+            public V compute(K key, BiFunction<? super K, ? super V, ? extends V> f) { return refuse(); }
+            private V refuse() { throw new UnsupportedOperationException(); }
         };
+    }
+
+    private static class Copies<T> extends AbstractList<T> {
+        private final int count;
+        private final T element;
+        private final String sizeText;
+
+        Copies(int count, T e, String sizeText) { this.count = count; element = e; this.sizeText = sizeText; }
+        public int size() { return count; }
+        public T get(int index) {
+            if (index < 0 || index >= count) throw new IndexOutOfBoundsException("Index: " + index + sizeText);
+            return element;
+        }
     }
 }

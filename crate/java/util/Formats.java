@@ -8,6 +8,12 @@ public final class Locale {
 
     private Locale(String name) { this.name = name; }
     public static Locale getDefault() { return US; }
+    /** Of the language, script, country and variant. The script and the variant are empty. */
+    public int hashCode() {
+        String language = name.isEmpty() ? "" : name.substring(0, 2);
+        String country = name.length() > 2 ? name.substring(3) : "";
+        return 31 * (31 * 31 * language.hashCode() + country.hashCode());
+    }
     public String toString() { return name; }
 }
 

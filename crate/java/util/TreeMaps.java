@@ -187,7 +187,10 @@ class TreeRange<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> {
 
     static <K> K keyOf(Entry<K, ?> e) { return e == null ? null : e.getKey(); }
     Entry<K, V> findEntry(Object key) { int i = indexOf(key); return i < 0 ? null : entries.get(i); }
-    private int indexOf(Object key) { return covers(key, false) ? search(key) : -1; }
+    private int indexOf(Object key) {
+        // As in Java, the cast fails even if there is nothing to compare the key with.
+        return covers(key, false) ? search(order == null ? (Comparable<?>) key : key) : -1;
+    }
     private V unchangedSince(int then, V v) { ConcurrentModificationException.check(then, entries.modCount); return v; }
     private int search(Object key) { return entries.search(order == null ? Objects.requireNonNull(key) : key, order); }
     /** The index before or after the key. */

@@ -54,5 +54,20 @@ public class CollectionErrors extends Checks {
             show(o::get, () -> o.orElseThrow(() -> new IllegalStateException("none")));
         }
         row(OptionalInt.of(1), OptionalLong.empty(), OptionalDouble.of(2).orElse(0), OptionalInt.of(1).equals(Optional.of(1)));
+
+        row(Collections.emptyMap() == Collections.emptyMap(), Collections.emptySet() == Collections.emptySet());
+        for (Collection<Integer> c : List.<Collection<Integer>>of(Collections.singletonList(1), Collections.singleton(1),
+                Collections.nCopies(1, 1), Collections.emptyList(), Collections.emptySet())) {
+            show(() -> c.removeIf(n -> false), () -> c.removeAll(List.of(2)), () -> c.retainAll(List.of(1)));
+        }
+        for (Map<Integer, Integer> m : List.of(Collections.singletonMap(1, 2), Collections.<Integer, Integer>emptyMap())) {
+            show(() -> m.putIfAbsent(1, 3), () -> m.remove(5), () -> m.remove(5, 5), () -> m.replace(5, 5),
+                () -> m.replace(5, 5, 6), () -> m.computeIfAbsent(1, k -> null), () -> m.computeIfPresent(5, (k, v) -> v),
+                () -> m.compute(5, (k, v) -> v), () -> m.merge(1, 1, (a, b) -> a));
+        }
+        Comparable raw = TimeUnit.DAYS;
+        show(() -> new TreeSet<>().contains(new Object()), () -> new TreeSet<>().ceiling(new Object()),
+            () -> raw.compareTo(java.time.temporal.ChronoUnit.DAYS), () -> raw.compareTo(TimeUnit.HOURS));
+        try { raw.compareTo(null); } catch (NullPointerException e) { print("no enum"); }
     }
 }

@@ -22,6 +22,13 @@ public class Concurrency extends Checks {
         AtomicReference<String> text = new AtomicReference<>();
         row(number.getAndAdd(2), number.accumulateAndGet(9, Math::max), number.compareAndSet(1, 2), number.intValue(),
             text.getAndUpdate(s -> s + "!"), text, new AtomicBoolean().compareAndSet(false, true));
+        Runnable named = new Runnable() { public void run() {} public String toString() { return "named"; } };
+        List<FutureTask<Object>> tasks = List.of(new FutureTask<>(named, 1), new FutureTask<>(named, 1),
+            new FutureTask<>(() -> fail()), new FutureTask<>(named, 1));
+        tasks.get(1).run();
+        tasks.get(2).run();
+        tasks.get(3).cancel(false);
+        for (Object task : tasks) print(task.toString().replaceAll("[\\w.$]+@\\w+", "@"));
     }
 
     static String name() { return Thread.currentThread().getName(); }

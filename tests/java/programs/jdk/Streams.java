@@ -58,6 +58,14 @@ public class Streams extends Checks {
             () -> Stream.of("a", "a").collect(toMap(k -> k, String::length)), () -> Stream.of(1).limit(-1),
             () -> Stream.of(1).collect(groupingBy(n -> null)), () -> Stream.of(null, 1).findFirst(),
             () -> Stream.of(1).toList().add(2), () -> Stream.<Integer>empty().collect(partitioningBy(n -> n > 0)));
+        Iterator<Integer> endless = Stream.concat(Stream.of(1), Stream.iterate(5, n -> seen("i", n + 1))).iterator();
+        row(endless.next(), endless.next(), endless.next());
+        for (int round = 0; round < 40; round++) {
+            Stream<Integer> both = Stream.concat(extend(Stream.of(3, 1), random.nextInt(11), random.nextInt(4)),
+                extend(Stream.of(4, 2), random.nextInt(11), random.nextInt(4)));
+            row(round % 4 == 0 ? both.count() : round % 4 == 1 ? both.iterator().hasNext()
+                : (round % 4 == 2 ? both : both.limit(3)).map(n -> seen("t", n)).toList());
+        }
     }
 
     static Stream<Integer> extend(Stream<Integer> s, int kind, int k) {

@@ -44,6 +44,10 @@ public class Times extends Checks {
         Calendar one = Calendar.getInstance(), same = Calendar.getInstance();
         same.setTime(one.getTime());
         print(new HashSet<>(List.of(one, same)).size());
+        SimpleDateFormat year = new SimpleDateFormat("y", Locale.US);
+        row(year, year.equals(new SimpleDateFormat("y", Locale.US)), year.equals(new SimpleDateFormat("yy", Locale.US)),
+            year.equals(new SimpleDateFormat("y", Locale.UK)), Locale.ROOT.hashCode(), Locale.ENGLISH.hashCode(),
+            Locale.US.hashCode(), Locale.CHINA.hashCode());
     }
 
     static final String PATTERN = "y yy YYYY M MM MMM MMMM d dd D E EEEE a H HH h hh m mm s ss S SSS XXX Z 'at' '' 年";
