@@ -57,12 +57,14 @@ test("a listing steps forwards and backwards, in time with the picture", async (
   };
   await step("Step through", "for (int i");
   await expect(page.locator("main > pre")).toBeHidden();
+  await expect(block.getByRole("group", { name: "Source of Listing.java" })).toBeVisible();
   await step("Step", "producer.send");
   await expect(variable(block, "i")).toHaveText("1");
   await expect(cells).toHaveCount(0);
   await step("Step", "println");
   await expect(variable(block, "sent")).toHaveText("news-0@0");
   await expect(cells).toHaveText(["<b>1"]);
+  await expect(block.locator(".screen")).toContainText("It has sent 1 record so far.");
   expect(await axeViolations(page, "step-command")).toEqual([]);
   await step("Step back", "producer.send");
   await expect(cells).toHaveCount(0);
@@ -117,6 +119,61 @@ test("a paused program says what its call waits for", async ({ host, page }) => 
   await button(page, "Step through").click();
   await expect(page.locator("step-java")).toContainText("main waits for records in poll");
   await expect(currentLine(nth(page, 0))).toContainText("consumer.poll");
+});
+
+test("the debugger shows the reader's variables first, and a record's key and value", async ({ host, page }) => {
+  const listing = `var order = new ProducerRecord<>("news", "k", "tea");
+producer.send(order).get();
+while (running) {
+    var records = consumer.poll(Duration.ofMillis(100));
+    for (var record : records)
+        handle(record);
+}`;
+  await host.open(chapter(pre(listing)));
+  const block = nth(page, 0);
+  await button(block, "Step through").click();
+  await button(block, "Breakpoint on line 6").click();
+  await button(block, "Continue").click();
+  await expect(variable(block, "record")).toHaveText('{key="k", value="tea", news-0@0}');
+  await expect(variable(block, "records")).toHaveText('count=1 [{key="k", value="tea", news-0@0}]');
+  await expect(variable(block, "order")).toHaveText('{key="k", value="tea", news}');
+  await expect(block.getByRole("rowheader")).toHaveText([
+    "record",
+    "records",
+    "order",
+    "running",
+    "consumer",
+    "producer",
+  ]);
+});
+
+test("the hint about breakpoints is shown only while there is none", async ({ host, page }) => {
+  await host.open(chapter(pre('System.out.println("producer");')));
+  const hint = page.getByText("to set a breakpoint");
+  await button(page, "Step through").click();
+  await expect(hint).toBeVisible();
+  await button(page, "Breakpoint on line 1").click();
+  await expect(hint).toBeHidden();
+});
+
+test("on a phone, the panel shows the newest output and the status", async ({ host, page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await host.open(PLAYGROUND);
+  const panel = page.locator("step-java-panel");
+  const expectVisibleEnd = async (status: string): Promise<void> => {
+    await expect(panel.getByRole("status")).toHaveText(status);
+    await panel.scrollIntoViewIfNeeded();
+    for (const part of [panel.getByText("line 9", { exact: true }), panel.getByRole("status")])
+      await expect(part).toBeInViewport({ ratio: 0.9 });
+  };
+  await button(page, "+ Java program").click();
+  await panel
+    .getByRole("textbox")
+    .fill('for (int i = 0; i < 10; i++) System.out.println("line " + i);\nThread.sleep(600_000);');
+  await button(panel, "Run").click();
+  await expectVisibleEnd("Running…");
+  await button(panel, "Step through").click();
+  await expectVisibleEnd("Paused.");
 });
 
 test("a listing uses hidden set-up and another block's class, and shows its complete file", async ({ host, page }) => {

@@ -87,6 +87,8 @@ public class ConsumerRecords<K, V> implements Iterable<ConsumerRecord<K, V>> {
         return count;
     }
     public boolean isEmpty() { return records.isEmpty(); }
+    /** The debugger calls Debugger.objectText only for a class that overrides this. */
+    public String toString() { return super.toString(); }
     private List<ConsumerRecord<K, V>> of(String topic) {
         List<ConsumerRecord<K, V>> all = new ArrayList<>();
         records.forEach((partition, part) ->

@@ -2,11 +2,14 @@
 
 import type { Language } from "./language.js";
 
+const records = (count: number): string => (count === 1 ? "1 record" : `${count} records`);
+
 const en = {
   panel: "Java",
   add: "Java program",
   program: "Program",
   listing: "Listing",
+  source: (file: string): string => `Source of ${file}`,
   run: "Run",
   stop: "Stop",
   kill: "Kill",
@@ -36,7 +39,8 @@ const en = {
   exited: (code: number): string =>
     ({ 0: "Finished.", 130: "Stopped with Ctrl-C." })[code] ?? `Exited with status ${code}.`,
   killed: "Killed.",
-  sent: (count: number): string => `It printed nothing, and sent ${count === 1 ? "1 record" : `${count} records`}.`,
+  sent: (count: number): string => `It printed nothing, and sent ${records(count)}.`,
+  sentSoFar: (count: number): string => `It has sent ${records(count)} so far.`,
   draft: "Links and exports have this text once it has run.",
   threads: "Threads",
   variables: (thread: string): string => `Variables of ${thread}`,
@@ -64,6 +68,7 @@ const zh: JavaMessages = {
   add: "Java 程序",
   program: "程序",
   listing: "代码",
+  source: (file) => `${file} 的源代码`,
   run: "运行",
   stop: "停止",
   kill: "强制结束",
@@ -93,6 +98,7 @@ const zh: JavaMessages = {
   exited: (code) => ({ 0: "运行结束。", 130: "已用 Ctrl-C 停止。" })[code] ?? `已退出，状态码 ${code}。`,
   killed: "已被强制结束。",
   sent: (count) => `没有输出，发送了 ${count} 条消息。`,
+  sentSoFar: (count) => `目前已发送 ${count} 条消息。`,
   draft: "运行之后，分享链接和导出的文件才会包含这段代码。",
   threads: "线程",
   variables: (thread) => `${thread} 的变量`,

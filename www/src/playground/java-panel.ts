@@ -87,6 +87,8 @@ export class StepJavaPanel extends LitElement {
         flex: none;
       }
       .screen {
+        position: sticky;
+        bottom: 0;
         flex: none;
         margin: 0;
         border-radius: 0;
@@ -96,6 +98,31 @@ export class StepJavaPanel extends LitElement {
       }
       .interpreter {
         margin: 0;
+      }
+      /* As on a phone. */
+      @container view (max-height: 340px) {
+        .actions {
+          flex: none;
+          flex-wrap: nowrap;
+          overflow-x: auto;
+          white-space: nowrap;
+        }
+        .text {
+          min-height: 60px;
+        }
+        step-java {
+          min-height: 128px;
+          --state-height: 54px;
+        }
+        .screen {
+          padding-block: 4px;
+        }
+        .screen .lines {
+          max-height: 3lh;
+        }
+        step-java ~ .screen .lines {
+          max-height: 1lh;
+        }
       }
     `,
   ];

@@ -4,7 +4,7 @@ import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../../custom-element.js";
-import type { JavaProcess, Location, ThreadState } from "../../engine/index.js";
+import type { JavaProcess, Location, Source, ThreadState } from "../../engine/index.js";
 import { codeMessages } from "../../messages/code.js";
 import { javaMessages } from "../../messages/java.js";
 import type { Language } from "../../messages/language.js";
@@ -12,6 +12,9 @@ import { withInlineCode } from "../../playground/inline-code.js";
 import { shared } from "../../theme.js";
 import { ListingScroll, listing, listingStyles } from "../code/listing.js";
 import { waitText } from "./waits.js";
+
+/** What a fragment can use without declaring it, as in `experiment/java/customs.rs`. */
+const CUSTOMARY_NAMES = new Set(["props", "producer", "consumer", "log", "logger", "running"]);
 
 export interface Breakpoints {
   has(at: Location): boolean;
@@ -136,7 +139,7 @@ export class StepJava extends LitElement {
       [this.#threads.length > 1 && name, wait && codeMessages[this.language].waiting].filter(Boolean).join(" ");
     return html`${source > 0 ? html`<p>${file?.name}</p>` : nothing}
       ${listing({
-        label: codeMessages[this.language].listing(file?.name ?? ""),
+        label: text.source(file?.name ?? ""),
         lines: file?.text.trimEnd().split("\n") ?? [],
         isJava: true,
         current: line - 1,
@@ -181,12 +184,21 @@ export class StepJava extends LitElement {
     </li>`;
   }
 
-  /** The newest first, since the last ones may be out of view. */
+  get #needsBreakpointHint(): boolean {
+    const { breakpoints, process } = this;
+    const hasBreakpoint = ({ text }: Source, source: number): boolean =>
+      text.split("\n").some((_, index) => breakpoints?.has({ source, line: index + 1 }));
+    return breakpoints !== undefined && !process.files.some(hasBreakpoint);
+  }
+
+  /** The newest first and the customary names last, since the last ones may be out of view. */
   #variables(): unknown {
     const [text, thread] = [javaMessages[this.language], this.#thread];
-    if (!thread?.variables.length) return this.breakpoints ? html`<p>${text.breakpointHint}</p>` : nothing;
+    if (!thread?.variables.length) return this.#needsBreakpointHint ? html`<p>${text.breakpointHint}</p>` : nothing;
+    const rank = (name: string): number => Number(CUSTOMARY_NAMES.has(name));
+    const variables = thread.variables.toReversed().sort((one, other) => rank(one.name) - rank(other.name));
     return html`<table aria-label=${text.variables(thread.name)}>
-      ${thread.variables.toReversed().map(
+      ${variables.map(
         ({ name, value }) =>
           html`<tr>
             <th scope="row">${name}</th>

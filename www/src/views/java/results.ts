@@ -7,6 +7,7 @@ import { javaMessages, type JavaMessages } from "../../messages/java.js";
 import type { Language } from "../../messages/language.js";
 import { proseMessages } from "../../messages/prose.js";
 import { withInlineCode } from "../../playground/inline-code.js";
+import { isAlive } from "../../playground/java-programs.js";
 import "../code/copy-button.js";
 
 /** Drawing more would slow down a program that prints without a pause. */
@@ -54,13 +55,14 @@ function printedLines(lines: PrintedLine[], language: Language): TemplateResult[
 export function javaOutput(process: JavaProcess, isPlaying: boolean, language: Language): TemplateResult {
   const lines =
     isPlaying && process.state.kind === "running" ? process.output.slice(-PLAYING_LINES_MAX) : process.output;
+  const sent = javaMessages[language][isAlive(process) ? "sentSoFar" : "sent"];
   return html`<div class="screen">
     <div class="lines" tabindex="0" role="log" aria-label=${proseMessages[language].output}>
       <div>${printedLines(lines, language)}</div>
     </div>
     ${process.idle.map((why) => html`<pre class="hint">${withInlineCode(why[language])}</pre>`)}
     ${stateLine(process, isPlaying, language)}
-    ${lines.length === 0 && process.sent > 0 ? html`<p>${javaMessages[language].sent(process.sent)}</p>` : nothing}
+    ${lines.length === 0 && process.sent > 0 ? html`<p>${sent(process.sent)}</p>` : nothing}
   </div>`;
 }
 
