@@ -5,7 +5,7 @@ import { LitElement, html, type PropertyValues, type TemplateResult } from "lit"
 import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../custom-element.js";
-import type { Scene, Tab } from "../engine/index.js";
+import { loadEngine, type Scene, type Tab } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
 import { nextTask } from "../engine/scheduler.js";
 import { messageOf } from "../error-message.js";
@@ -225,6 +225,8 @@ export class StepLab extends LitElement implements StepLabElement {
   async #opening(saved: SavedWork, link: Link | undefined): Promise<Opening> {
     const { seed, knobs, mode, hidden } = this;
     const source = sourceOf(this, labMessages[this.#language]);
+    // The engine's download takes longest, so it starts first. The playground reports a failure.
+    loadEngine().catch(() => undefined);
     await loadChunk(import("../playground/playground.js"));
     return { source, seed, knobs, link, saved, isLesson: mode !== "playground", runsProgramsFirst: Boolean(hidden) };
   }
