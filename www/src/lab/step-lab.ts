@@ -1,7 +1,7 @@
 // <step-lab>: loads an experiment when it comes into view, and connects it to attributes, events and the keyboard.
 // docs/embed/embedding.md describes its interface.
 
-import { LitElement, html, type PropertyValues, type TemplateResult } from "lit";
+import { LitElement, html, render, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../custom-element.js";
@@ -174,9 +174,10 @@ export class StepLab extends LitElement implements StepLabElement {
       const player: Player = new Player(opened.run, changed, () => this.#animatedView(player));
       player.chosenView = view;
       if (player.canDraw(player.view)) await loadView(player.view);
-      // The first scene and the first render each get a task of their own.
+      // Most of a first render is compiling the templates, so a trial off the page gets a task of its own.
       await nextTask();
-      if (!signal.aborted) player.drawing(this.#room.space);
+      if (signal.aborted) return;
+      render(labTemplate(player, { language: this.#language, space: this.#room.space }), new DocumentFragment());
       await nextTask();
       if (signal.aborted) return;
       this.#startEngine = opened.startEngine;
