@@ -14,6 +14,14 @@ import { root } from "./root.mjs";
 type Renderer = typeof import("../src/site/static-lab.js");
 type Attributes = Record<string, string>;
 
+/** Where a lab is in the book. */
+interface Place {
+  language: Language;
+  /** The site's top directory, from the page. */
+  top: string;
+  isFirst: boolean;
+}
+
 const STYLESHEET = "step-lab.css";
 
 /** Node cannot fetch a file. wasm-bindgen's `init` accepts the bytes in place of the URL. */
@@ -75,9 +83,11 @@ class Book {
     let page = readFileSync(file, "utf8");
     try {
       page = await replaceElements(page, "step-fact", (attributes) => this.#fact(attributes, language));
-      page = await replaceElements(page, "step-lab", (attributes, children, startTag) =>
-        this.#lab(attributes, children, language, top).then((filled) => `${startTag}${filled}</step-lab>`),
-      );
+      let labs = 0;
+      page = await replaceElements(page, "step-lab", async (attributes, children, startTag) => {
+        const filled = await this.#lab(attributes, children, { language, top, isFirst: labs++ === 0 });
+        return `${startTag}${filled}</step-lab>`;
+      });
     } catch (error) {
       throw new Error(`${relative(this.#site, file)}: ${messageOf(error)}`, { cause: error });
     }
@@ -117,7 +127,7 @@ class Book {
   }
 
   /** A playground, or a lab with its own file, keeps its children. */
-  async #lab(attributes: Attributes, children: string, language: Language, top: string): Promise<string> {
+  async #lab(attributes: Attributes, children: string, { language, top, isFirst }: Place): Promise<string> {
     const { experiment, lang, mode, theme } = attributes;
     if (!experiment || mode === "playground") return children;
     const key = JSON.stringify(attributes);
@@ -127,10 +137,14 @@ class Book {
     this.#labs.set(key, rendered);
     const { opening, narration, end } = rendered[ownLanguage(lang) ?? language];
     // Closed, so that a script that searches the lab finds only the live picture.
-    const picture = (content: string): string =>
-      `<div class="picture" inert${theme ? ` theme="${theme}"` : ""}><template shadowrootmode="closed">` +
-      `<link rel="stylesheet" href="${top}/${STYLESHEET}">${content}</template></div>`;
-    return `${picture(opening)}<noscript>${narration}${picture(end)}${children}</noscript>`;
+    const shadow = (content: string): string =>
+      `<template shadowrootmode="closed"><link rel="stylesheet" href="${top}/${STYLESHEET}">${content}</template>`;
+    const host = (content: string): string =>
+      `<div class="picture" inert${theme ? ` theme="${theme}"` : ""}>${content}</div>`;
+    const picture = (content: string): string => host(shadow(content));
+    // Parsing every picture would delay the first lab. With script, <noscript> is plain text; see site/book/labs.ts.
+    const first = isFirst ? picture(opening) : host(`<noscript>${picture(opening)}</noscript>`);
+    return `${first}<noscript>${narration}${picture(end)}${children}</noscript>`;
   }
 }
 

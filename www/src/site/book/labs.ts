@@ -1,6 +1,31 @@
 // What the book does for its labs.
 
+/** Before the lab itself starts to load. */
+const PICTURE_MARGIN = "400px";
+
+/** The content of the first picture in this element, which scripts/prerender.ts has written. */
+export function pictureIn(noscript: Element): DocumentFragment | undefined {
+  const fallback = document.createElement("template");
+  fallback.innerHTML = noscript.textContent;
+  return fallback.content.querySelector("template")?.content;
+}
+
 export function manageLabs(): void {
+  // Only a page's first lab has its picture from the start.
+  const nearby = new IntersectionObserver(
+    (entries) => {
+      for (const { target } of entries.filter(({ isIntersecting }) => isIntersecting)) {
+        const noscript = target.querySelector("noscript");
+        const picture = noscript && pictureIn(noscript);
+        if (picture) target.attachShadow({ mode: "closed" }).append(picture);
+        noscript?.remove();
+        nearby.unobserve(target);
+      }
+    },
+    { rootMargin: PICTURE_MARGIN },
+  );
+  for (const picture of document.querySelectorAll("step-lab > .picture")) nearby.observe(picture);
+
   // A misconception's lab is created when the reader opens it.
   for (const details of document.querySelectorAll<HTMLElement>("details[data-experiment]"))
     details.addEventListener("toggle", () => {

@@ -2,6 +2,8 @@
 
 import type { CSSResult } from "lit";
 
+import { pictureIn } from "./labs.js";
+
 export function printResults(): void {
   addEventListener("beforeprint", () => {
     const lab = customElements.get("step-lab") as { elementStyles?: CSSResult[] } | undefined;
@@ -9,9 +11,7 @@ export function printResults(): void {
     const sheets = lab?.elementStyles?.flatMap(({ styleSheet }) => styleSheet ?? []);
     if (!sheets) return;
     for (const noscript of document.querySelectorAll("step-lab:not(.printed + step-lab) > noscript")) {
-      const fallback = document.createElement("template");
-      fallback.innerHTML = noscript.textContent;
-      const picture = fallback.content.querySelector("template")?.content.querySelector(".wide-lab > *");
+      const picture = pictureIn(noscript)?.querySelector(".wide-lab > *");
       if (!picture) continue;
       const printed = Object.assign(document.createElement("div"), { className: "printed" });
       const root = printed.attachShadow({ mode: "open" });
