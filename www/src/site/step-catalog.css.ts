@@ -44,6 +44,17 @@ export const catalogStyles = css`
   .more {
     margin-top: 64px;
   }
+  /* Laying out every list would delay the lab above them. */
+  @media screen {
+    .tile > *,
+    .challenges,
+    .features {
+      content-visibility: auto;
+      contain-intrinsic-block-size: auto 160px;
+      /* For focus rings. */
+      overflow-clip-margin: 4px;
+    }
+  }
 
   .tiles,
   .results {
