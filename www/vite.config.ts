@@ -5,12 +5,15 @@ import { Features, transform } from "lightningcss";
 import { type Plugin, defineConfig } from "vite";
 
 import { noPreloadHelper } from "./scripts/no-preload-helper.js";
+import { preloadPlayground } from "./scripts/preload-playground.js";
 import type { Catalog } from "./src/site/catalog.js";
+import { isPlayground } from "./src/site/location.js";
 
 const inWww = (path: string): string => join(import.meta.dirname, path);
 
 /** Written by scripts/experiments.ts. */
 const catalog = JSON.parse(readFileSync(inWww("public/experiments/index.json"), "utf8")) as Catalog;
+const names = catalog.experiments.map(({ name }) => name);
 const version1 = readdirSync(inWww("public/links-v1")).map((file) => basename(file, ".bin"));
 
 /** Lit's DOM shim copies every global on load, and reading `localStorage` throws where the browser blocks storage. */
@@ -44,11 +47,17 @@ const unindentTemplates: Plugin = {
 };
 
 export default defineConfig({
-  plugins: [noPreloadHelper, noCopyOfGlobals, minifyStyles, unindentTemplates],
+  plugins: [
+    noPreloadHelper,
+    noCopyOfGlobals,
+    minifyStyles,
+    unindentTemplates,
+    preloadPlayground(names.filter(isPlayground)),
+  ],
   base: "./",
   appType: "mpa",
   define: {
-    EXPERIMENTS: JSON.stringify(catalog.experiments.map(({ name }) => name)),
+    EXPERIMENTS: JSON.stringify(names),
     // Written by scripts/storyboards.ts.
     STORYBOARDS: readFileSync(inWww("public/storyboards/index.json"), "utf8"),
     ENGINE_BYTES: statSync(inWww("pkg/steplog_bg.wasm")).size,

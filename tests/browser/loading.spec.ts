@@ -1,4 +1,5 @@
-// Hosts that serve the wrong thing for one of the lab's files, or include its script more than once.
+// What a page shows and fetches while it loads, also on hosts that serve the wrong thing for one of the lab's files, or
+// include its script more than once.
 import type { Page } from "@playwright/test";
 
 import { CSP, SITE, button, expect, test } from "./host.js";
@@ -118,4 +119,55 @@ test("a lesson works where the browser blocks storage", async ({ page, host }) =
   })`);
   await host.open('<step-lab experiment="acks-and-failover"></step-lab>');
   await expect(button(page, "Next")).toBeVisible();
+});
+
+/** Until the returned function is called. */
+async function holdBack(page: Page, file: RegExp): Promise<() => void> {
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await page.route(file, (route) => released.then(() => route.continue()));
+  return release;
+}
+
+/** Locators cannot enter the closed shadow root of a picture. */
+async function openShadowRoots(page: Page): Promise<void> {
+  await page.addInitScript(`{
+    const attach = Element.prototype.attachShadow;
+    Element.prototype.attachShadow = function (options) { return attach.call(this, { ...options, mode: "open" }); };
+  }`);
+}
+
+test("the playground shows its opening picture without the engine, where the live one then is", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await openShadowRoots(page);
+  const release = await holdBack(page, /steplog_bg-/);
+  await page.goto("/?experiment=playground", { waitUntil: "commit" });
+  const brokers = page.locator(".brokers");
+  await expect(brokers).toContainText(/Broker 1.*orders-0.*Broker 3/s);
+  await expect(page.getByRole("progressbar")).toBeVisible();
+  const before = await brokers.boundingBox();
+  release();
+  await expect(button(page, "Play")).toBeVisible();
+  await expect.poll(() => brokers.boundingBox()).toEqual(before);
+});
+
+test("the playground's page requests the engine once, before its own script has arrived", async ({ page }) => {
+  const requests: string[] = [];
+  page.on("request", (request) => /steplog_bg-/.test(request.url()) && requests.push(request.url()));
+  const release = await holdBack(page, /core-/);
+  await page.goto("/?experiment=playground", { waitUntil: "commit" });
+  await expect.poll(() => requests).toHaveLength(1);
+  release();
+  await expect(button(page, "Pause")).toBeVisible();
+  expect(requests).toHaveLength(1);
+});
+
+test("a chapter's later lab gets its static picture when it comes near", async ({ page }) => {
+  await openShadowRoots(page);
+  await holdBack(page, /storyboards\//);
+  await page.goto("/book/en/acks.html", { waitUntil: "domcontentloaded" });
+  const last = page.locator("step-lab").last();
+  await expect(last.locator(".brokers")).toHaveCount(0);
+  await last.evaluate((lab) => lab.scrollIntoView());
+  await expect(last.locator(".wide-lab .brokers")).toBeVisible();
 });

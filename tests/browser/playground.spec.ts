@@ -202,3 +202,61 @@ test("it fits a phone, works by keyboard and passes axe", async ({ lab, page }) 
   await expect(lab.button("Actions for Broker 2")).toBeFocused();
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(PHONE.width);
 });
+
+test("after a rewind, Undo says that it removes the later actions too, and offers them back", async ({ lab }) => {
+  await lab.open("playground", PLAYGROUND);
+  await lab.button("+10 s").click();
+  for (const value of ["fig", "jam", "egg"]) {
+    await send(lab, `alice: ${value}`);
+    await expect(card(lab, "Broker 3")).toContainText(value);
+  }
+  const undo = lab.button("Undo");
+  await expect(undo).toHaveAccessibleDescription("Removes “Shop: Send alice:egg”");
+  await lab.tab("History").click();
+  await lab.element.locator(".journal").getByRole("button", { name: "alice:fig" }).click();
+  await expect(undo).toHaveAccessibleDescription("Removes “Shop: Send alice:fig” and the 2 actions after it");
+  await expect(undo.locator("b")).toHaveText("3");
+  await undo.click();
+  await expect(lab.element.getByRole("status")).toContainText("Removed “Shop: Send alice:fig” and the 2 actions after");
+  await expect(card(lab, "Broker 3")).not.toContainText(/fig|jam|egg/);
+  await lab.button("Restore them").click();
+  await expect(card(lab, "Broker 3")).toContainText(/jam.*egg/s);
+  await expect(lab.button("Restore them")).toBeHidden();
+});
+
+test("a new topic without a quorum says that it waits for a controller, and then that it failed", async ({ lab }) => {
+  const addTopic = async (name: string): Promise<void> => {
+    await lab.button("+ Topic").click();
+    await lab.popover.getByLabel("Name").fill(name);
+    await lab.button("Add").click();
+    await expect(lab.popover).toBeHidden();
+  };
+  await lab.open("playground", PLAYGROUND);
+  const waiting = lab.element.getByRole("status").filter({ hasText: "is waiting for a controller" });
+  await addTopic("early");
+  await expect(card(lab, "Broker 3")).toContainText("early-0");
+  for (const broker of ["Broker 1", "Broker 2"]) await choose(lab, broker, "Kill");
+  await expect(card(lab, "Broker 2")).toContainText("crashed");
+  await expect(waiting).toBeHidden();
+  await addTopic("late");
+  await expect(waiting).toContainText("“Create topic late”");
+  await lab.button("+60 s").click();
+  await expect(lab.element.getByRole("alert")).toContainText("“Create topic late” failed: TimeoutException");
+  await expect(waiting).toBeHidden();
+
+  await addTopic("later");
+  await expect(waiting).toContainText("“Create topic later”");
+  await choose(lab, "Broker 1", "Start");
+  await expect(waiting).toBeHidden();
+});
+
+test("the caption says that a Java producer waits for metadata only until its record is sent", async ({ lab }) => {
+  await lab.open("playground-single", PLAYGROUND);
+  await type(lab, "kafka-topics.sh --bootstrap-server localhost:9092 --create --topic orders");
+  await expect(output(lab)).toContainText("Created topic orders.");
+  await lab.button("+ Java program").click();
+  await lab.element.locator(".cm-content").fill('producer.send(new ProducerRecord<>("orders", "fig")).get();');
+  await lab.element.locator("step-java-panel").getByRole("button", { name: "Run", exact: true }).click();
+  await expect(lab.element.locator("step-java-panel").getByRole("status")).toHaveText("Finished.");
+  await expect(lab.element.locator(".activity")).not.toContainText("metadata");
+});

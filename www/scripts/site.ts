@@ -91,7 +91,7 @@ async function renderContent({ kind, files }: SiteOptions): Promise<void> {
   const experiments = compileExperiments(files);
   writeExperiments(experiments);
   writeJavaLibrary();
-  writeStoryboards(kind === "draft" ? [] : [...experiments.compiled.values()]);
+  writeStoryboards([...experiments.compiled.values()], kind !== "draft");
   await renderBook(experiments);
 }
 

@@ -3,8 +3,11 @@
 /** Defined in vite.config.ts. Content-Length does not help, because it counts compressed bytes. */
 declare const ENGINE_BYTES: number;
 
+/** Each change repaints the page, which delays the download on a slow device. */
+const PERCENT_STEP = 5;
+
 class Download extends EventTarget {
-  /** A whole number. Each change dispatches `progress`. */
+  /** Each change dispatches `progress`. */
   percent = 0;
 
   /** Reads a copy of the body. The code that reads the original reports a failure. */
@@ -14,7 +17,7 @@ class Download extends EventTarget {
       const part = await reader?.read().catch(() => undefined);
       if (!part?.value) return;
       bytes += part.value.length;
-      const percent = Math.min(100, Math.floor((100 * bytes) / ENGINE_BYTES));
+      const percent = Math.min(100, PERCENT_STEP * Math.floor((100 * bytes) / ENGINE_BYTES / PERCENT_STEP));
       if (percent === this.percent) continue;
       this.percent = percent;
       this.dispatchEvent(new Event("progress"));

@@ -10,7 +10,14 @@ const en = {
     `No active controller (${running} of ${all} running). Until a majority is connected, leaders and ISRs cannot change.`,
   newPartitions:
     "Running clients see new partitions at their next metadata refresh: up to 5 minutes (metadata.max.age.ms).",
-  undoneLater: "The later actions were undone too. History keeps them in a branch.",
+  waitsForController: (action: string): string =>
+    `“${action}” is waiting for a controller. It fails after 60 s, unless a majority of the controllers is back.`,
+  actionFailed: (action: string, error: string): string => `“${action}” failed: ${error}`,
+  undoScope: (action: string, later: number): string =>
+    `“${action}”${later === 0 ? "" : later === 1 ? " and the action after it" : ` and the ${later} actions after it`}`,
+  willUndo: (scope: string): string => `Removes ${scope}`,
+  undone: (scope: string): string => `Removed ${scope}. History keeps them in a branch.`,
+  restore: "Restore them",
   damagedFile: "The experiment file in this link is damaged. Copy the whole link again.",
   notSaved: "This browser cannot save your work. Use Share to keep it.",
   toolbar: {
@@ -207,7 +214,12 @@ const zh: PlaygroundMessages = {
   noQuorum: (running, all) =>
     `当前没有活跃的控制器（${all} 个中有 ${running} 个在运行）。多数派恢复连通之前，leader 和 ISR 都无法变更。`,
   newPartitions: "运行中的客户端要等下次刷新元数据才能看到新分区，最长 5 分钟（metadata.max.age.ms）。",
-  undoneLater: "之后的操作也一并撤销了，可以在“历史”的分支中找回。",
+  waitsForController: (action) => `“${action}”正在等待控制器。如果 60 秒内多数控制器没有恢复，请求就会失败。`,
+  actionFailed: (action, error) => `“${action}”失败：${error}`,
+  undoScope: (action, later) => `“${action}”${later === 0 ? "" : `及其后的 ${later} 个操作`}`,
+  willUndo: (scope) => `撤销${scope}`,
+  undone: (scope) => `已撤销${scope}，它们保留在“历史”的分支中。`,
+  restore: "恢复这些操作",
   damagedFile: "链接中的实验文件已损坏，请重新复制完整的链接。",
   notSaved: "当前浏览器无法保存进度，请用“分享”留存。",
   toolbar: {

@@ -12,13 +12,14 @@ import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { opensMenu, request, requests } from "./commands.js";
 import { SPEEDS, type LiveRun } from "./live-run.js";
+import { undoButton } from "./undo.js";
 
 const SKIPS_S = [10, 60];
 const MARKERS_MAX = 100;
 
 /** The buttons that add a topic or a client, and the choice of the topic in the picture. */
 export function clusterControls(
-  { controls, canAct }: LiveRun,
+  { controls, canAct }: Pick<LiveRun, "controls" | "canAct">,
   shownTopic: string,
   language: Language,
   more?: TemplateResult,
@@ -48,7 +49,11 @@ export function clusterControls(
   }`;
 }
 
-export function toolbar(run: LiveRun, shownTopic: string, language: Language): TemplateResult {
+export function toolbar(
+  run: Pick<LiveRun, "controls" | "canAct">,
+  shownTopic: string,
+  language: Language,
+): TemplateResult {
   const text = playgroundMessages[language];
   return html`<div class="toolbar">
     <button @click=${raises({ do: "apply", action: { kind: "add-broker" } })}>+ ${text.toolbar.broker}</button>
@@ -102,12 +107,8 @@ export function timeControls(run: LiveRun, marked: { us: number }[], language: L
 
 export function clockBar(run: LiveRun, language: Language): TemplateResult {
   const text = playgroundMessages[language];
-  const { position } = run.state;
   return html`<div class="transport clock">
-    <button aria-disabled=${!run.journal.some(({ us }) => us <= position.us)} @click=${requests({ do: "undo" })}>
-      ${text.undo}
-    </button>
-    ${timeControls(run, run.journal, language)}
+    ${undoButton(run, language)} ${timeControls(run, run.journal, language)}
     ${SKIPS_S.map(
       (seconds) =>
         html`<button class="skip" title=${text.skipAhead} @click=${requests({ do: "skip", us: seconds * 1e6 })}>

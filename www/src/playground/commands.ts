@@ -16,7 +16,7 @@ export type Menu =
 export type PlaygroundCommand =
   | { do: "menu"; menu: Menu; anchor?: Element }
   | { do: "panel"; panel: Panel }
-  | { do: "undo" | "enlarge" | "start-over" | "download-file" | "dismiss" | "toggle-hint" }
+  | { do: "undo" | "restore" | "enlarge" | "start-over" | "download-file" | "dismiss" | "toggle-hint" }
   | { do: "show-solution"; actions: string[] }
   | { do: "reassign"; commands: string }
   /** Without a name, a new program. */

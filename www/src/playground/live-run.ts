@@ -14,7 +14,7 @@ import type {
 import { freeAfterRender, nextTask } from "../engine/scheduler.js";
 import { textsOf } from "../error-message.js";
 import type { OpenRun, RunState } from "../lab/run-state.js";
-import { isNotable } from "./notable.js";
+import { isNotable, isOver } from "./notable.js";
 
 export const SPEEDS = [0.002, 0.01, 0.1, 1, 10, 60];
 /** The picture is drawn this often while time runs. Every frame simulates, so that no frame has all of the work. */
@@ -221,11 +221,11 @@ export class LiveRun implements OpenRun {
     });
   }
 
-  switchTo(branch: number): Promise<void> {
+  /** Without `us`, the position stays. */
+  switchTo(branch: number, us?: number): Promise<void> {
     return this.#enqueue(async () => {
-      const us = this.us;
       this.session.switchTo(branch);
-      await this.#reach(us, false);
+      await this.#reach(us ?? this.us, false);
       if (!this.closed) this.#listener.acted?.();
     });
   }
@@ -326,6 +326,7 @@ export class LiveRun implements OpenRun {
     const marks = session.sequence(fromUs, true).marks.filter((mark) => mark.us >= fromUs);
     const notable = marks.filter((mark) => isNotable(mark, timeline));
     if (notable.length > 0 || !isForward) this.marks = notable.filter(({ event }) => event === notable.at(-1)?.event);
+    this.marks = this.marks.filter((mark) => !isOver(mark, marks));
     this.#listener.moved(continuous);
   }
 }

@@ -25,3 +25,13 @@ export function isNotable({ kind, background, lane }: MarkView, { lanes }: Timel
   const isToolWaiting = kind === "waiting-for-metadata" && lanes[lane]?.isTerminal;
   return !background && !ROUTINE.has(kind) && !isToolWaiting;
 }
+
+/** Whether `marks` show that a producer's wait has ended. Those events are routine, so none replaces its caption. */
+export function isOver({ kind, lane, event }: MarkView, marks: MarkView[]): boolean {
+  return (
+    kind === "waiting-for-metadata" &&
+    marks.some(
+      (later) => later.lane === lane && later.event > event && (later.kind === "ok" || later.kind === "closed"),
+    )
+  );
+}

@@ -19,6 +19,10 @@ export const playgroundStyles = css`
     border-radius: 12px;
     background: var(--_bg);
   }
+  .waiting .engine-status {
+    top: auto;
+    bottom: 6px;
+  }
   .lab > progress {
     position: absolute;
     bottom: 46px;
@@ -99,6 +103,27 @@ export const playgroundStyles = css`
     max-height: 90px;
     overflow: auto;
     white-space: pre-line;
+  }
+  .remark {
+    white-space: normal;
+  }
+  .remark button {
+    margin-left: 8px;
+  }
+  .undo {
+    position: relative;
+  }
+  .undo b {
+    position: absolute;
+    top: -7px;
+    right: -6px;
+    min-width: 17px;
+    padding-inline: 4px;
+    border-radius: 9px;
+    background: var(--_accent);
+    color: var(--_on-accent);
+    font-size: 11px;
+    line-height: 17px;
   }
   /* Cards grow and shrink while time runs. Their controls stay in place only if nothing is centred. */
   .flow {

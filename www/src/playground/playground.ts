@@ -5,11 +5,13 @@ import { property, state } from "lit/decorators.js";
 
 import { caption } from "../captions.js";
 import { customElement } from "../custom-element.js";
-import type { Scene } from "../engine/index.js";
+import { loadCodecs, type Scene } from "../engine/index.js";
+import { nextTask } from "../engine/scheduler.js";
 import { messageOf } from "../error-message.js";
 import type { Subject } from "../export/subject.js";
 import { raises, type Command } from "../lab/commands.js";
 import { Drawer } from "../lab/drawer.js";
+import { EngineStatus } from "../lab/engine-status.js";
 import { parseLink, playgroundParameters, shareUrl } from "../lab/link.js";
 import type { LabStatus } from "../lab/step-lab.js";
 import { javaMessages } from "../messages/java.js";
@@ -21,16 +23,20 @@ import { clockBar, toolbar } from "./bars.js";
 import { Blocks, type BlockListener, type BlockRun } from "./blocks.js";
 import { CHALLENGE_PREFIX, ChallengeBanner, challengeStyles } from "./challenge.js";
 import type { PlaygroundCommand } from "./commands.js";
+import { ControllerWait } from "./controller-wait.js";
 import { freeName } from "./forms.js";
 import { historyPanel } from "./history.js";
 import { JavaPrograms } from "./java-programs.js";
 import { LiveRun } from "./live-run.js";
+import { loadStoredOpening } from "./opening-picture.js";
 import { PANEL_MODULES } from "./panels.js";
 import { scenarioMenu } from "./scenario-menus.js";
 import { compressFile, decompressFile, downloadExperiment, openScenario } from "./scenario.js";
 import type { Base, Opening, Scenario } from "./scenario.js";
 import { SlowMotion } from "./slow-motion.js";
 import { goToStart } from "./start.js";
+import { stillOf, type Still, type StoredOpening } from "./still.js";
+import { UndoneWork } from "./undo.js";
 import { Viewer, type Parts } from "./viewer.js";
 
 /** Of the actions of a link that could not be applied. */
@@ -46,14 +52,20 @@ export interface JavaWatcher {
 export class StepPlayground extends Viewer<LiveRun> {
   @property({ attribute: false }) opening!: Opening;
   @state() private open: { run: LiveRun; scenario: Scenario; java: JavaPrograms } | undefined;
+  /** Shown until the first run has opened. */
+  @state() private storedOpening: StoredOpening | undefined;
   /** The Java program in the panel. */
   @state() private shownJava: string | undefined;
   @state() private failure = "";
   @state() private catalog: Catalog | undefined;
   readonly javaWatchers = new Set<JavaWatcher>();
   readonly #slowMotion = new SlowMotion();
+  readonly #engine = new EngineStatus(this);
   #challenge = new ChallengeBanner();
   #blocks = new Blocks();
+  #controllerWait = new ControllerWait();
+  /** Offered back until the journal changes in another way than by Undo. */
+  #undone: UndoneWork | undefined;
   #loading = new AbortController();
   #loaded: Promise<void> | undefined;
   #connection = new AbortController();
@@ -119,6 +131,11 @@ export class StepPlayground extends Viewer<LiveRun> {
     return run;
   }
 
+  /** For <step-still-picture>. Undefined while the run cannot be read. */
+  still(): Still | undefined {
+    return this.run && this.run.progress === undefined ? stillOf(this.run.session) : undefined;
+  }
+
   startOver(): Promise<void> {
     return this.#replace({});
   }
@@ -134,8 +151,17 @@ export class StepPlayground extends Viewer<LiveRun> {
   // ---- loading ----
 
   protected override shouldUpdate(changed: PropertyValues): boolean {
-    if (changed.has("opening")) this.#loaded = this.#load();
+    if (changed.has("opening")) {
+      this.#loaded = this.#engine.during(this.#load());
+      void this.#showOpeningPicture(this.opening);
+    }
     return super.shouldUpdate(changed);
+  }
+
+  async #showOpeningPicture(opening: Opening): Promise<void> {
+    // Only a hidden playground runs its programs first.
+    const stored = opening.runsProgramsFirst ? undefined : await loadStoredOpening(opening);
+    if (this.opening === opening) this.storedOpening = stored;
   }
 
   /** The current scenario stays until the new one has started. */
@@ -156,6 +182,8 @@ export class StepPlayground extends Viewer<LiveRun> {
         progressed: (fraction) => this.showProgress(fraction),
       });
       if (!signal.aborted) await goToStart(run, opening, base !== undefined);
+      // A command may need a codec at any time. The first render gets a task of its own.
+      await Promise.all([loadCodecs(), nextTask()]);
       if (signal.aborted) return cancel();
       // The banner links to the next challenge, and works without that link.
       if (run.state.lesson.name.startsWith(CHALLENGE_PREFIX)) this.catalog = await loadCatalog().catch(() => undefined);
@@ -183,6 +211,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     [this.failure, this.shownTopic, this.drawer] = ["", "", new Drawer({ mayTileFollowers: true })];
     this.#blocks.end();
     [this.#challenge, this.#blocks] = [new ChallengeBanner(), new Blocks()];
+    [this.#controllerWait, this.#undone] = [new ControllerWait(), undefined];
     this.reportedErrors = run.journal.filter(({ error }) => error).length;
     const skipped = [...scenario.unread, ...run.unapplied];
     this.notice =
@@ -204,6 +233,7 @@ export class StepPlayground extends Viewer<LiveRun> {
 
   #acted(): void {
     if (!this.open) return;
+    this.#undone = undefined;
     this.#save();
     this.#emit("step-change", this.#status(this.open.run));
   }
@@ -262,6 +292,9 @@ export class StepPlayground extends Viewer<LiveRun> {
         return;
       case "show-solution":
         return this.#playSolution(run, command.actions);
+      case "dismiss":
+        this.#undone = undefined;
+        break;
       case "reassign":
         this.#slowMotion.start(run);
         break;
@@ -274,12 +307,14 @@ export class StepPlayground extends Viewer<LiveRun> {
   }
 
   protected override async moveInTime(command: Command | PlaygroundCommand, run: LiveRun): Promise<void> {
-    if (command.do !== "switch" && command.do !== "undo") return super.moveInTime(command, run);
+    if (command.do !== "switch" && command.do !== "undo" && command.do !== "restore")
+      return super.moveInTime(command, run);
     run.pause();
     if (command.do === "switch") return run.switchTo(command.branch);
-    const before = run.journal.length;
+    if (command.do === "restore") return this.#undone?.restore(run);
+    const undone = UndoneWork.of(run) ?? this.#undone;
     await run.undo();
-    this.notice = before - run.journal.length > 1 ? playgroundMessages[this.language].undoneLater : "";
+    [this.notice, this.#undone] = ["", undone];
   }
 
   #showJava(name: string, run: LiveRun): Promise<void> {
@@ -337,7 +372,13 @@ export class StepPlayground extends Viewer<LiveRun> {
         <button @click=${() => void this.#load()}>${lab.retry}</button>
         <button @click=${() => void this.startOver()}>${text.startOver}</button>
       </div>`;
-    return this.open ? this.renderRun(this.open.run) : this.renderWaiting(text.loading);
+    if (this.open) return this.renderRun(this.open.run);
+    const stored = this.storedOpening;
+    return this.renderWaiting(
+      text.loading,
+      html`${stored && html`<step-opening-picture inert .stored=${stored} .language=${language}></step-opening-picture>`}
+      ${this.#engine.render(language, () => undefined)}`,
+    );
   }
 
   protected override parts(run: LiveRun, scene: Scene): Parts {
@@ -380,7 +421,8 @@ export class StepPlayground extends Viewer<LiveRun> {
           ? caption(run.marks, timeline, language)
           : text.hint,
       panels: { labels, own: { editor, java, history: () => historyPanel(run, text.historyHint, language) } },
-      clock: clockBar(run, language),
+      clock: html`${this.#undone?.render(run, language)} ${this.#controllerWait.render(run, scene, language)}
+      ${clockBar(run, language)}`,
       popover: (shown) =>
         "menu" in shown
           ? scenarioMenu(shown, { language, catalog, subject: this.#shared, currentFile: this.#currentFile })

@@ -2,6 +2,7 @@
 
 import { download } from "../download.js";
 import { compile, loadCodecs, loadEngine, openSession, type Session } from "../engine/index.js";
+import { nextTask } from "../engine/scheduler.js";
 import { applyLink, type Link } from "../lab/link.js";
 import type { SavedWork } from "../lab/saved-work.js";
 import { FILE_CHARACTERS_MAX } from "../lab/file-limit.js";
@@ -35,7 +36,7 @@ export interface Scenario {
   unread: string[];
 }
 
-/** Opens `base` from its start, or else what the opening's link says. */
+/** Opens `base` from its start, or else what the opening's link says. Await `loadCodecs` before an action. */
 export async function openScenario(
   opening: Pick<Opening, "source" | "seed" | "knobs" | "link">,
   language: Language,
@@ -48,13 +49,19 @@ export async function openScenario(
   const compiled = file
     ? decompressFile(file, language).then((toml) => compile(source.name, FILE_NAME, toml))
     : (preset ? builtIn(preset, text) : source).load();
-  // A command may need a codec at any time.
-  await Promise.all([compiled, loadEngine(), loadCodecs()]);
+  await Promise.all([compiled, loadEngine()]);
+  // The codecs download while the cluster starts, instead of delaying the engine. Only a link's commands need them
+  // sooner, and the caller reports a failure.
+  if (link) await loadCodecs();
+  else loadCodecs().catch(() => undefined);
+  // The first call of each function compiles it, so starting the engine, the session and the run are each a long task.
+  await nextTask();
   const own = preset || file ? undefined : opening;
   const seed = parseSeed(link?.seed || own?.seed || "", text);
   const session = await openSession(compiled, seed, parseKnobs(link?.knobs || own?.knobs || "", text));
   // From now on the run is computed only as far as it is shown.
   session.runUntil(0);
+  await nextTask();
   const unread = link ? await applyLink(session, source.name, { ...link, playground: true }) : [];
   return { session, base: { preset, file }, unread };
 }

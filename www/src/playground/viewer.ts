@@ -5,7 +5,7 @@ import { LitElement, html, nothing, type CSSResultGroup, type PropertyValues, ty
 import { property, state } from "lit/decorators.js";
 
 import { clientLabels } from "../client-labels.js";
-import type { Message, Scene, UserAction } from "../engine/index.js";
+import type { Scene, UserAction } from "../engine/index.js";
 import { messageOf } from "../error-message.js";
 import { COMMAND, type Command, type Details } from "../lab/commands.js";
 import { counters } from "../lab/counters.js";
@@ -26,6 +26,7 @@ import { Motion } from "../views/cluster/motion.js";
 import { shape, shapesIn } from "../views/cluster/shapes.js";
 import { PLAYGROUND_COMMAND, opensMenu, requests, type Panel, type PlaygroundCommand } from "./commands.js";
 import type { StepConsole } from "./console.js";
+import { actionText } from "./history.js";
 import type { LiveRun } from "./live-run.js";
 import { clientControls } from "./menus.js";
 import { PANEL_MODULES, panelPane, type Panels } from "./panels.js";
@@ -51,7 +52,7 @@ export interface Parts {
 
 export abstract class Viewer<Run extends LiveRun> extends LitElement {
   @property() language: Language = "en";
-  @state() protected notice: Message | string = "";
+  @state() protected notice = "";
   @state() protected panel: Panel = "console";
   @state() protected shownTopic = "";
   /** Whether the panel also takes the room of the picture. */
@@ -102,13 +103,23 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   protected moved(continuous: boolean, isUrgent = false): void {
     const { run } = this;
     this.#continuous = continuous;
-    const errors = run?.journal.flatMap(({ error }) => error ?? []) ?? [];
-    if (errors.length > this.reportedErrors) this.notice = errors.at(-1) ?? "";
-    this.reportedErrors = errors.length;
+    if (run) this.#reportFailedAction(run);
     if (isUrgent || !continuous || !run?.playing) return this.requestUpdate();
     // Reading a large scene and laying it out each take most of a frame. The drawer keeps the scene until the next one.
     this.#draw(run);
     requestAnimationFrame(() => this.requestUpdate());
+  }
+
+  /** It may have been taken a minute ago, so the notice names it. */
+  #reportFailedAction({ journal, state }: Run): void {
+    const { language } = this;
+    const failed = journal.filter(({ error }) => error);
+    const last = failed.at(-1);
+    if (last && failed.length > this.reportedErrors) {
+      const action = actionText(last.action, clientLabels(state.lesson.clients, language), language);
+      this.notice = playgroundMessages[language].actionFailed(action, messageOf(last.error, language));
+    }
+    this.reportedErrors = failed.length;
   }
 
   #draw(run: Run): Drawing {
@@ -237,9 +248,9 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     return super.shouldUpdate(changed) && this.run?.progress === undefined;
   }
 
-  protected renderWaiting(label: string): TemplateResult {
+  protected renderWaiting(label: string, above: unknown = nothing): TemplateResult {
     return html`<div class="waiting" lang=${this.language} aria-busy="true">
-      ${label} <progress aria-label=${playgroundMessages[this.language].computing} hidden></progress>
+      ${label} <progress aria-label=${playgroundMessages[this.language].computing} hidden></progress> ${above}
     </div>`;
   }
 

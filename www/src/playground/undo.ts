@@ -1,0 +1,69 @@
+// What Undo removes. After a rewind that is more than one action, and the reader is offered those back.
+
+import { html, nothing, type TemplateResult } from "lit";
+
+import { clientLabels } from "../client-labels.js";
+import type { JournalEntry } from "../engine/index.js";
+import { labMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
+import { playgroundMessages } from "../messages/playground.js";
+import { requests } from "./commands.js";
+import { actionText } from "./history.js";
+import type { LiveRun } from "./live-run.js";
+
+/** The last action before the position, and all later ones. */
+function removedByUndo({ journal, state }: LiveRun): JournalEntry[] {
+  const first = journal.findLastIndex(({ us }) => us <= state.position.us);
+  return first < 0 ? [] : journal.slice(first);
+}
+
+function removedText([first, ...later]: JournalEntry[], { state }: LiveRun, language: Language): string | undefined {
+  const labelOf = clientLabels(state.lesson.clients, language);
+  return first && playgroundMessages[language].undoScope(actionText(first.action, labelOf, language), later.length);
+}
+
+/** The count is a badge, because a wider button would move the slider while it is dragged. */
+export function undoButton(run: LiveRun, language: Language): TemplateResult {
+  const text = playgroundMessages[language];
+  const removed = removedByUndo(run);
+  const scope = removedText(removed, run, language);
+  return html`<button
+    class="undo"
+    title=${scope === undefined ? nothing : text.willUndo(scope)}
+    aria-disabled=${removed.length === 0}
+    @click=${requests({ do: "undo" })}
+  >
+    ${text.undo}${removed.length > 1 ? html`<b aria-hidden="true">${removed.length}</b>` : nothing}
+  </button>`;
+}
+
+/** Several actions that one Undo has removed. The session keeps their branch. */
+export class UndoneWork {
+  readonly #removed: JournalEntry[];
+  readonly #branch: number;
+  readonly #endUs: number;
+
+  /** Call before the run's `undo`. */
+  static of(run: LiveRun): UndoneWork | undefined {
+    const [removed, branch] = [removedByUndo(run), run.state.branches.find(({ current }) => current)];
+    return branch && removed.length > 1 ? new UndoneWork(removed, branch.id, run.range.toUs) : undefined;
+  }
+
+  private constructor(removed: JournalEntry[], branch: number, endUs: number) {
+    [this.#removed, this.#branch, this.#endUs] = [removed, branch, endUs];
+  }
+
+  /** Also returns to where the reader was before the rewind, so that the work is in the picture. */
+  async restore(run: LiveRun): Promise<void> {
+    await run.switchTo(this.#branch, Math.max(this.#endUs, this.#removed.at(-1)?.us ?? 0));
+  }
+
+  render(run: LiveRun, language: Language): TemplateResult {
+    const text = playgroundMessages[language];
+    return html`<div class="notice remark" role="status">
+      ${text.undone(removedText(this.#removed, run, language) ?? "")}
+      <button class="link" @click=${requests({ do: "restore" })}>${text.restore}</button>
+      <button class="link" @click=${requests({ do: "dismiss" })}>${labMessages[language].close}</button>
+    </div>`;
+  }
+}
