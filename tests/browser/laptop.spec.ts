@@ -69,3 +69,26 @@ test("the settings form offers a common setting, and all of it is in view", asyn
   await expect(lab.locator("step-settings")).toContainText("Default: read_uncommitted");
   await expect(button(lab, "From here on")).toBeInViewport({ ratio: 1 });
 });
+
+for (const viewport of [
+  { width: 1366, height: 650 },
+  { width: 390, height: 664 },
+])
+  test(`at ${viewport.width} px the cluster that a chapter's Run changes is in view`, async ({ page }) => {
+    await page.setViewportSize(viewport);
+    const blocks = page.locator("step-command");
+    const run = async (block: Locator, change: string): Promise<void> => {
+      await button(block, "Run").evaluate((run) => run.scrollIntoView({ block: "end" }));
+      await button(block, "Run").click();
+      await expect(block.locator(".brokers")).toContainText(change);
+      await expect(button(block, "Run")).toBeInViewport();
+      await expect(block.locator(".brokers")).toBeInViewport({ ratio: 0.99 });
+      await expect(block.locator(".screen")).toBeInViewport();
+    };
+    await page.goto("/book/en/first-steps.html");
+    await run(blocks.first(), "orders-2");
+    await run(blocks.nth(1), "milk");
+    // This chapter has no playground.
+    await page.goto("/book/en/acks.html");
+    await run(blocks.first(), "tea");
+  });

@@ -1,6 +1,6 @@
-// What the controls of every code block have: Edit, Reset, and the cluster that it runs on.
+// What the controls of every code block have: Edit, Reset, and the cluster that it runs on, with its picture.
 
-import { LitElement, css, html, nothing, type CSSResultGroup, type TemplateResult } from "lit";
+import { LitElement, css, html, nothing, type CSSResultGroup, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
 import { CodeBlock } from "../code-block.js";
@@ -10,6 +10,7 @@ import { languageOf } from "../messages/language.js";
 import { proseMessages, type ProseMessages } from "../messages/prose.js";
 import { ChangingButtons } from "../playground/changing-buttons.js";
 import type { StepPlayground } from "../playground/playground.js";
+import type { Still } from "../playground/still.js";
 import { outputBoxStyles, terminalStyles } from "../playground/terminal-lines.js";
 import { shared } from "../theme.js";
 import { blockCluster } from "./block-cluster.js";
@@ -29,6 +30,9 @@ export abstract class BlockControls extends LitElement {
   readonly #engine = new EngineStatus(this);
   readonly #buttons = new ChangingButtons(this, ".buttons button");
   #playground: StepPlayground | undefined;
+  /** The cluster as the last run left it, or as it is during a run. */
+  #still: Still | undefined;
+  #wasRunning = false;
 
   static override styles: CSSResultGroup = [
     shared,
@@ -59,6 +63,14 @@ export abstract class BlockControls extends LitElement {
         height: 14px;
         fill: currentColor;
       }
+      step-still-picture {
+        box-sizing: border-box;
+        height: 248px;
+        margin-top: 6px;
+        overflow: hidden;
+        border: 1px solid var(--_line);
+        border-radius: 10px;
+      }
       [role="alert"] {
         margin: 6px 0 0;
         color: var(--_lost);
@@ -66,7 +78,8 @@ export abstract class BlockControls extends LitElement {
       }
       @media print {
         .buttons,
-        .entry {
+        .entry,
+        step-still-picture {
           display: none;
         }
       }
@@ -111,6 +124,23 @@ export abstract class BlockControls extends LitElement {
     return block;
   }
 
+  protected override update(changed: PropertyValues): void {
+    const [wasRunning, { isRunning }] = [this.#wasRunning, this];
+    this.#wasRunning = isRunning;
+    // The book's build sets the attribute.
+    if (!this.hasResult || !this.command.hasAttribute("data-picture")) this.#still = undefined;
+    else if (isRunning || wasRunning || !this.#still)
+      this.#still = (this.copy ?? this.#playground)?.still() ?? this.#still;
+    super.update(changed);
+    if (this.#still && isRunning !== wasRunning) this.#revealResult();
+  }
+
+  /** Unless the reader has scrolled away from the block. */
+  #revealResult(): void {
+    const buttons = this.renderRoot.querySelector(".buttons")?.getBoundingClientRect();
+    if (buttons && buttons.bottom > 0 && buttons.top < innerHeight) this.scrollIntoView({ block: "nearest" });
+  }
+
   override render(): TemplateResult {
     const { text, failure, edited } = this;
     return html`${this.above()}
@@ -119,6 +149,7 @@ export abstract class BlockControls extends LitElement {
         ${edited || this.hasResult ? this.button(text.reset, this.#resetPage, "link") : nothing}
         ${this.#engine.render(languageOf(this), () => undefined)}
       </div>
+      ${this.#still && html`<step-still-picture .still=${this.#still} .language=${languageOf(this)}></step-still-picture>`}
       ${this.below()} ${failure ? html`<p role="alert">${failure}</p>` : nothing}
       <div @step-ready=${stopPropagation} @step-change=${stopPropagation} @step-error=${stopPropagation}>
         ${this.copy}
