@@ -12,6 +12,8 @@ declare global {
 /** Sent to the page as text, so it can use nothing from this module. */
 export function createProbe() {
   const TIMEOUT_MS = 60_000;
+  const POLL_MS = 20;
+  const READING_MS = 2000;
   const nextFrame = (): Promise<number> => new Promise(requestAnimationFrame);
   const nextTask = (): Promise<unknown> =>
     new Promise((resolve) => {
@@ -64,6 +66,32 @@ export function createProbe() {
     return NaN;
   };
 
+  /** Each selector is within the shadow root of the element before. Resolves once the last has been painted. */
+  const shown = async (...selectors: string[]): Promise<HTMLElement> => {
+    for (const start = performance.now(); performance.now() - start < TIMEOUT_MS;) {
+      // Waiting for frames would make the browser render them.
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      let [root, element]: [ParentNode | null | undefined, HTMLElement | null | undefined] = [document, undefined];
+      for (const selector of selectors) {
+        element = root?.querySelector<HTMLElement>(selector);
+        root = element?.shadowRoot;
+      }
+      if (element)
+        return nextFrame()
+          .then(nextTask)
+          .then(() => element);
+    }
+    throw new Error(`no ${selectors.join(" ")} in ${TIMEOUT_MS} ms`);
+  };
+
+  /** The longest task since the previous call. Chromium reports none under 50 ms, so 50 is an upper bound. */
+  const longestTask = async (): Promise<number> => {
+    await new Promise((resolve) => setTimeout(resolve, 500));
+    const longest = Math.max(50, ...tasks);
+    tasks = [];
+    return longest;
+  };
+
   return {
     firstPicture: pictureShown(),
     firstInteractive: eventOn(globalThis, "step-ready")
@@ -92,12 +120,32 @@ export function createProbe() {
     /** Resolves to the run's length in µs. */
     runToEnd: async (lab: Lab): Promise<number> => (await change(lab, { do: "seek", us: Infinity })).us,
 
-    /** The longest task since the previous call. Chromium reports none under 50 ms, so 50 is an upper bound. */
-    async longestTask(): Promise<number> {
-      await new Promise((resolve) => setTimeout(resolve, 500));
-      const longest = Math.max(50, ...tasks);
-      tasks = [];
-      return longest;
+    longestTask,
+
+    /** Of the requests that began until then. */
+    transferredKb(until: number): number {
+      const entries = performance.getEntries().filter((entry) => entry instanceof PerformanceResourceTiming);
+      return entries.reduce((sum, entry) => sum + (entry.startTime <= until ? entry.transferSize : 0), 0) / 1024;
+    },
+
+    /** On the landing page: the stored picture, or else the live one. */
+    playgroundPicture: (): Promise<number> =>
+      shown("step-index", "step-lab", "step-playground", "step-opening-picture, .cluster").then(() =>
+        performance.now(),
+      ),
+
+    /** From the click to the first line of output. It forgets the tasks before the click. */
+    async runFirstBlock(): Promise<number> {
+      const controls = ["step-command", "step-block-controls"];
+      const run = await shown(...controls, ".primary");
+      run.scrollIntoView({ block: "center" });
+      // The labs around the block load meanwhile.
+      await new Promise((resolve) => setTimeout(resolve, READING_MS));
+      await longestTask();
+      const start = performance.now();
+      run.click();
+      await shown(...controls, ".stdout");
+      return performance.now() - start;
     },
 
     /** From the command to the new picture's layout. */

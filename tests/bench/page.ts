@@ -27,6 +27,8 @@ export async function pageRows({ runs }: { runs: number }, site = join(root, "ww
     const names = (JSON.parse(catalog) as { experiments: { name: string }[] }).experiments.map(({ name }) => name);
     return [
       ...(await chapterRows(browser, url, runs)),
+      ...(await playgroundRows(browser, url, runs)),
+      ...(await blockRows(browser, url, runs)),
       ...(await interactionRows(browser, url, names)),
       ...(await memoryRows(browser, url)),
       ...sizeRows(site),
@@ -45,11 +47,12 @@ async function newPage(browser: Browser): Promise<Page> {
   return page;
 }
 
-async function visitChapter(browser: Browser, url: string) {
+async function openThrottled(browser: Browser, url: string): Promise<Page> {
   const page = await newPage(browser);
   const devTools = await page.context().newCDPSession(page);
   await devTools.send("Emulation.setCPUThrottlingRate", { rate: THROTTLE.cpu });
-  await devTools.send("Network.enable");
+  // By default the inspector keeps a copy of each response, which for the engine is a long task of the page.
+  await devTools.send("Network.enable", { maxTotalBufferSize: 1, maxResourceBufferSize: 1 });
   await devTools.send("Network.emulateNetworkConditions", {
     offline: false,
     latency: THROTTLE.latencyMs,
@@ -57,12 +60,34 @@ async function visitChapter(browser: Browser, url: string) {
     uploadThroughput: THROTTLE.bytesPerSecond,
   });
   await page.waitForTimeout(SETTLE_MS);
-  await page.goto(`${url}book/en/acks.html`, { waitUntil: "commit" });
+  await page.goto(url, { waitUntil: "commit" });
+  return page;
+}
+
+/** Makes rows of the medians of several visits' figures. */
+async function repeated<Figure extends string>(
+  name: string,
+  runs: number,
+  visit: () => Promise<Record<Figure, number>>,
+) {
+  // Has the server compress its files before anything is timed.
+  await visit();
+  const visits: Record<Figure, number>[] = [];
+  for (let run = 0; run < runs; run++) visits.push(await visit());
+  return (what: string, figure: Figure, most?: number, unit = "ms"): Row => ({
+    what: `${name}, throttled: ${what}`,
+    ours: median(visits.map((figures) => figures[figure])),
+    unit,
+    ...(most !== undefined && { most }),
+  });
+}
+
+async function visitChapter(browser: Browser, url: string) {
+  const page = await openThrottled(browser, `${url}book/en/acks.html`);
   const visit = await page.evaluate(async () => {
     const [picture, interactive] = await Promise.all([probe.firstPicture, probe.firstInteractive]);
     const [first, ...others] = probe.labs();
-    const entries = performance.getEntries().filter((entry) => entry instanceof PerformanceResourceTiming);
-    const bytes = entries.reduce((sum, entry) => sum + (entry.startTime <= interactive ? entry.transferSize : 0), 0);
+    const kb = probe.transferredKb(interactive);
     await probe.playStep(first);
     const loadingTask = await probe.longestTask();
     const fetched = performance.getEntriesByType("resource").map(({ name }) => name);
@@ -76,7 +101,7 @@ async function visitChapter(browser: Browser, url: string) {
     return {
       picture,
       interactive,
-      kb: bytes / 1024,
+      kb,
       loadingTask,
       offScreen,
       laterTask,
@@ -88,16 +113,7 @@ async function visitChapter(browser: Browser, url: string) {
 }
 
 async function chapterRows(browser: Browser, url: string, runs: number): Promise<Row[]> {
-  // Has the server compress its files before anything is timed.
-  await visitChapter(browser, url);
-  const visits: Awaited<ReturnType<typeof visitChapter>>[] = [];
-  for (let run = 0; run < runs; run++) visits.push(await visitChapter(browser, url));
-  const row = (what: string, figure: keyof (typeof visits)[number], most: number, unit = "ms"): Row => ({
-    what: `acks chapter, throttled: ${what}`,
-    ours: median(visits.map((visit) => visit[figure])),
-    unit,
-    most,
-  });
+  const row = await repeated("acks chapter", runs, () => visitChapter(browser, url));
   return [
     row("first picture", "picture", 1000),
     row("first lab interactive", "interactive", 1200),
@@ -107,6 +123,38 @@ async function chapterRows(browser: Browser, url: string, runs: number): Promise
     row("longest task while the engine takes over", "engineTask", 100),
     row("labs off screen that fetched their experiment", "offScreen", 0, "labs"),
   ];
+}
+
+async function playgroundRows(browser: Browser, url: string, runs: number): Promise<Row[]> {
+  const row = await repeated("playground", runs, async () => {
+    const page = await openThrottled(browser, `${url}?experiment=playground`);
+    const visit = await page.evaluate(async () => {
+      const [picture, ready] = await Promise.all([probe.playgroundPicture(), probe.firstInteractive]);
+      return { picture, ready, kb: probe.transferredKb(ready), task: await probe.longestTask() };
+    });
+    await page.close();
+    return visit;
+  });
+  return [
+    row("opening picture", "picture", 1000),
+    row("ready", "ready", 3000),
+    row("transferred until then", "kb", undefined, "KB"),
+    row("longest task until then", "task", 100),
+  ];
+}
+
+/** The reader has not pointed at a control before, which would have started the engine's download. */
+async function blockRows(browser: Browser, url: string, runs: number): Promise<Row[]> {
+  const row = await repeated("a block's first Run", runs, async () => {
+    const page = await openThrottled(browser, `${url}book/en/acks.html`);
+    const visit = await page.evaluate(async () => {
+      await probe.firstInteractive;
+      return { output: await probe.runFirstBlock(), task: await probe.longestTask() };
+    });
+    await page.close();
+    return visit;
+  });
+  return [row("from the click to the first output", "output", 3000), row("longest task", "task", 100)];
 }
 
 async function openLab(browser: Browser, url: string, experiment: string): Promise<Page> {
