@@ -1,11 +1,11 @@
 // <step-lab>: loads an experiment when it comes into view, and connects it to attributes, events and the keyboard.
 // docs/embed/embedding.md describes its interface.
 
-import { LitElement, html, type PropertyValues, type TemplateResult } from "lit";
+import { LitElement, html, render, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../custom-element.js";
-import type { Scene, Tab } from "../engine/index.js";
+import { loadEngine, type Scene, type Tab } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
 import { nextTask } from "../engine/scheduler.js";
 import { messageOf } from "../error-message.js";
@@ -179,9 +179,10 @@ export class StepLab extends LitElement implements StepLabElement {
       player.chosenView = view;
       player.holdsFirstStep = start === "first";
       if (player.canDraw(player.view)) await loadView(player.view);
-      // The first scene and the first render each get a task of their own.
+      // Most of a first render is compiling the templates, so a trial off the page gets a task of its own.
       await nextTask();
-      if (!signal.aborted) player.drawing(this.#room.space);
+      if (signal.aborted) return;
+      render(labTemplate(player, { language: this.#language, space: this.#room.space }), new DocumentFragment());
       await nextTask();
       if (signal.aborted) return;
       this.#startEngine = opened.startEngine;
@@ -230,6 +231,8 @@ export class StepLab extends LitElement implements StepLabElement {
   async #opening(saved: SavedWork, link: Link | undefined): Promise<Opening> {
     const { seed, knobs, mode, hidden } = this;
     const source = sourceOf(this, labMessages[this.#language]);
+    // The engine's download takes longest, so it starts first. The playground reports a failure.
+    loadEngine().catch(() => undefined);
     await loadChunk(import("../playground/playground.js"));
     return { source, seed, knobs, link, saved, isLesson: mode !== "playground", runsProgramsFirst: Boolean(hidden) };
   }
