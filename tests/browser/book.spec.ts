@@ -105,10 +105,10 @@ test("the chapter fetches only the experiment that is in view", async ({ page })
 });
 
 test("the list has the lessons in learning order, then every other experiment", async ({ page, request }) => {
-  const { groups, experiments } = (await (await request.get("/experiments/index.json")).json()) as Catalog;
-  const lessons = groups.flatMap((group) => group.lessons);
+  const { route, groups, experiments } = (await (await request.get("/experiments/index.json")).json()) as Catalog;
+  const lessons = [...route, ...groups.flatMap((group) => group.lessons).filter((name) => !route.includes(name))];
   await page.goto("/book/zh/experiments.html");
-  await expect(page.locator("main h2")).toHaveText([...groups.map(({ title }) => title.zh), "更多实验"]);
+  await expect(page.locator("main h2")).toHaveText(["半小时入门", ...groups.map(({ title }) => title.zh), "更多实验"]);
   await expect(page.locator("main ol li > code")).toHaveText(lessons);
   const others = await page.locator("main ul li > code").allTextContents();
   expect([...lessons, ...others]).toEqual(expect.arrayContaining(experiments.map(({ name }) => name)));

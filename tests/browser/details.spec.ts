@@ -7,8 +7,15 @@ test("a lost record says why, and each link goes to its instant", async ({ lab }
   await lab.button("Why was d lost?").click();
   const why = lab.popover.locator("step-why");
   await expect(why.locator("p")).toContainText(/“d” is lost because Broker 1 crashed .* acks=1 /);
-  await expect(why).toContainText(/Broker 2 became the leader in epoch 1 without “d”.*because\s+Broker 1 crashed/s);
-  await expect(why).toContainText("Shop called send() for “d”");
+  await expect(why.getByRole("listitem")).toContainText([
+    "Shop called send() for “d”",
+    "Broker 1 crashed",
+    "Broker 2 became the leader in epoch 1 without “d”",
+  ]);
+  expect(await why.getByRole("listitem").count()).toBeLessThanOrEqual(7);
+  await expect(why).not.toContainText("sent the request");
+  await why.getByLabel("Show requests and responses").check();
+  await expect(why).toContainText("Shop sent the request");
   const links = await why.getByRole("button").all();
   for (const link of links) {
     await link.click();

@@ -154,7 +154,7 @@ test("embed.html shows only the lab and posts its events to the parent", async (
   await expect(lab.getByRole("tab", { selected: true })).toHaveText("代码");
   await expect(lab).toHaveCSS("height", "660px");
   await expect(lab).toHaveCSS("color-scheme", "dark");
-  await button(lab, "下一步").click();
+  await nextButton(lab).click();
   await expect
     .poll(() => messages)
     .toMatchObject([

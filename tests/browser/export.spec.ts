@@ -25,6 +25,7 @@ function textOf(lab: Lab, svg: Buffer): Promise<string> {
 test("the picture is the reader's step, with its knobs, and leaves the lab as it is", async ({ lab, page }) => {
   await lab.open("acks-and-failover", 'step="last"');
   await lab.knob("all").click();
+  await lab.press("End");
   const before = await lab.status();
   const svg = await exported(lab, "SVG");
   expect(svg.name).toBe("acks-and-failover.svg");

@@ -37,7 +37,14 @@ test("unflushed batches are marked, and a segment can be downloaded", async ({ l
 test("compaction is shown before and after", async ({ lab }) => {
   await lab.open("compaction", 'step="3"');
   await expect(lab.element.locator(".record.removed b")).toHaveText(["tea=3", "jam=5", "tea=4"]);
-  await expect(lab.element.locator(".cards").last().locator("b")).toHaveText(["egg=2", "jam=null", "tea=6", "fig=9"]);
+  await expect(lab.element.locator(".cards").last().locator("b")).toHaveText([
+    "",
+    "egg=2",
+    "jam=null",
+    "tea=6",
+    "fig=9",
+  ]);
+  await expect(lab.element.locator(".cards").last().locator(".gap")).toHaveText("0–2");
 });
 
 test("Kafka's own files open locally, also compressed, damaged or very large", async ({ lab }, info) => {

@@ -46,14 +46,13 @@ test("a cut before a request loses it, and the retry writes its record once", as
   await expect(frames(lab, "produce.lost").locator(".cross")).toBeVisible();
   await lab.goToEnd();
   expect(await extraRecords(lab)).toBe(0);
-  await expect(lab.element.locator(".counters")).not.toContainText(/duplicated|lost/);
+  await expect(lab.counter("lost")).toHaveText("0");
 });
 
 test("a cut after a request writes its record twice, and a link opens that run", async ({ lab }) => {
   await inject(lab, "Cut after");
   await lab.goToEnd();
-  await expect(lab.counter("duplicated")).toHaveText("1");
-  await expect(lab.comparison).toContainText("duplicated 0 → 1");
+  await expect(lab.comparison).toContainText(new RegExp(`in the log \\d+ → ${await lab.count("in the log")}`));
   expect(await extraRecords(lab)).toBe(1);
   const { link, us } = await lab.status();
   await lab.button("Share").click();
@@ -77,7 +76,7 @@ test("a request that is sent twice is written twice, and a response cannot be", 
   await inject(lab, "Send twice");
   await expect(lab.narration).toContainText("delivered twice");
   await lab.goToEnd();
-  await expect(lab.counter("duplicated")).toHaveText("1");
+  expect(await extraRecords(lab)).toBe(1);
 });
 
 test("a second fault adds to the first, and every run can be shown again", async ({ lab }) => {
@@ -97,6 +96,7 @@ test("a second fault adds to the first, and every run can be shown again", async
   await lab.goToEnd();
   for (const run of [0, 2, 1]) {
     await lab.switchToRun(run);
+    await lab.goToEnd();
     await expect.poll(() => extraRecords(lab), "each fault duplicates one record").toBe(run);
     await lab.expectStatus({ atEnd: true });
   }

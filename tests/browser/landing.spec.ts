@@ -25,6 +25,7 @@ test("a lesson plays by itself above the lessons in learning order", async ({ pa
   const lessons = catalog.groups.flatMap((group) => group.lessons);
   const others = catalog.experiments.filter(({ name, twinOf }) => !twinOf && !lessons.includes(name));
   const challenges = others.filter(({ name }) => name.startsWith("challenge-"));
+  await expect(page.locator(".route .title")).toHaveText(catalog.route.map((name) => titleOf(catalog, name)));
   await expect(page.locator(".topic h3")).toHaveText(catalog.groups.map(({ title }) => title.en));
   await expect(page.locator(".topic .question")).toHaveText(catalog.groups.map(({ question }) => question.en));
   await expect(page.locator(".topic figure:has(.card i)")).toHaveCount(catalog.groups.length);
@@ -81,13 +82,13 @@ test("a lesson links to the next one, and a full-size run to its lesson", async 
 
 test("switching language and reloading keep the experiment, step and knobs", async ({ page, landing }) => {
   await page.goto(`${landing}?experiment=acks-and-failover`);
-  await nextButton(page).click();
+  await button(page, "Step 2 of 5").click();
   await expect(page, "Back from the book returns to the step").toHaveURL(/#lab=acks-and-failover.*step=2/);
   await page.getByRole("radio", { name: "all" }).click();
   await expect(page).toHaveURL(/#lab=acks-and-failover.*acks%3Dall.*step=2/);
   await page.getByRole("link", { name: "中文" }).click();
   for (const next of [() => page.reload(), () => undefined]) {
-    await expect(button(page, "下一步")).toBeVisible();
+    await expect(button(page, "发送 d、e、f")).toBeVisible();
     await expect(page.getByRole("radio", { name: "all" })).toBeChecked();
     await expect(page.locator('.stepper [aria-current="step"]')).toHaveText("2");
     await expect(page.getByRole("heading", { name: "课程", exact: true })).toBeVisible();

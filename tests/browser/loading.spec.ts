@@ -2,7 +2,7 @@
 // include its script more than once.
 import type { Page } from "@playwright/test";
 
-import { CSP, SITE, button, expect, test } from "./host.js";
+import { CSP, SITE, button, expect, test, nextButton } from "./host.js";
 
 const FALLBACK_PAGE = "\n<!DOCTYPE html>\n<html><title>My site</title>";
 const SENT_HTML = "the server sent an HTML page instead of this file";
@@ -65,7 +65,7 @@ test("the right file works although the host calls it HTML", async ({ page, host
     route.fulfill({ response: await route.fetch(), contentType: "text/html" }),
   );
   await host.open(LESSON);
-  await expect(button(page, "Next")).toBeVisible();
+  await expect(nextButton(page)).toBeVisible();
 });
 
 test("a damaged wasm file, and a script of the wrong type, are reported with the URL", async ({
@@ -109,7 +109,7 @@ test("a bundled copy that loads later does not redirect the first copy to its fi
     globalThis.steplogFiles = { locate: () => Promise.reject(new Error("a file of another version")) };
     document.body.innerHTML = lesson;
   }, LESSON);
-  await expect(button(page, "Next")).toBeVisible();
+  await expect(nextButton(page)).toBeVisible();
 });
 
 test("a lesson works where the browser blocks storage", async ({ page, host }) => {
@@ -118,7 +118,7 @@ test("a lesson works where the browser blocks storage", async ({ page, host }) =
     get() { throw new DOMException("Access is denied", "SecurityError"); },
   })`);
   await host.open('<step-lab experiment="acks-and-failover"></step-lab>');
-  await expect(button(page, "Next")).toBeVisible();
+  await expect(nextButton(page)).toBeVisible();
 });
 
 /** Until the returned function is called. */

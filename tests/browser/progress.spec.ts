@@ -1,7 +1,7 @@
 // The landing page and the book remember finished lessons. The elements in a host page do not.
 import type { Locator, Page } from "@playwright/test";
 
-import { button, expect, test, nextButton } from "./host.js";
+import { expect, test, nextButton } from "./host.js";
 
 async function finish(lab: Locator): Promise<void> {
   await lab.scrollIntoViewIfNeeded();
@@ -16,7 +16,7 @@ const storedKeys = (page: Page): Promise<string[]> => page.evaluate(() => Object
 test("a lesson is finished at its last step, on the landing page or in the book", async ({ page }) => {
   await page.goto("/?experiment=topics-and-offsets");
   await nextButton(page).click();
-  await expect(page.locator('.stepper [aria-current="step"]')).toHaveText("2");
+  await expect(page.locator('.stepper [aria-current="step"]')).toHaveText("1");
   expect(await storedKeys(page)).toEqual([]);
   await finish(page.locator("step-lab"));
   await expect(finishedTitles(page)).toHaveText(["Topics, offsets and consumers"]);
@@ -29,9 +29,23 @@ test("a lesson is finished at its last step, on the landing page or in the book"
   await page.goto("/");
   await expect(finishedTitles(page)).toHaveText(["Topics, offsets and consumers", "Keys and partitions"]);
   await expect(page.locator(".catalog").getByRole("status")).toHaveText(/^2 of \d+ finished$/);
+  await expect(page.locator(".route small")).toHaveText("2 of 10 finished");
   await page.getByRole("link", { name: "Continue with lesson 3" }).click();
-  await expect(page.locator("step-lab")).toHaveAttribute("experiment", "sticky-partitioner");
+  await expect(page.locator("step-lab")).toHaveAttribute("experiment", "consumer-groups");
 });
+
+for (const [lesson, label, next] of [
+  ["consumer-groups", "Next lesson", "at-least-once"],
+  ["starting-offset", "Take the challenge", "challenge-4-replay"],
+] as const)
+  test(`${lesson} leads to ${next} once its knob has been tried`, async ({ page }) => {
+    await page.emulateMedia({ reducedMotion: "reduce" });
+    await page.goto(`/?experiment=${lesson}`);
+    await finish(page.locator("step-lab"));
+    await page.locator(".onward").click();
+    await page.locator("step-lab").getByRole("link", { name: label }).click();
+    await expect(page.locator("step-lab")).toHaveAttribute("experiment", next);
+  });
 
 test("the lesson that plays by itself does not count", async ({ page }) => {
   await page.goto("/");

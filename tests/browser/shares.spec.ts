@@ -22,7 +22,7 @@ async function choose(lab: Lab, name: string, item: string): Promise<void> {
 
 test("a lock shows its holder and its time without the engine", async ({ lab, page }) => {
   await page.route(/\.wasm/, () => undefined);
-  await lab.open("share-lock-timeout");
+  await lab.open("share-lock-timeout", 'step="1"');
   await expect(states(lab, "offset 0, acquired by Printer 1 for 30 s more, delivery count 1")).toBeVisible();
   await expect(states(lab, "available")).toHaveCount(2);
   await expect(lab.element.locator(".holder text")).toHaveText(["Printer 1", "30 s"]);

@@ -8,7 +8,7 @@ async function position(lab: Lab): Promise<string> {
 }
 
 test("a step of each kind moves on, and the same step back returns", async ({ lab }) => {
-  await lab.open("acks-1", 'view="code"');
+  await lab.open("isr-shrink-expand", 'view="code"');
   for (const [key, kind] of Object.entries({ e: "event", f: "frame", l: "line", m: "moment" })) {
     await lab.press(key);
     await expect(lab.element.getByLabel("Step by")).toHaveValue(kind);
@@ -50,9 +50,9 @@ test("leaving the narration keeps the position, and returning finds the step", a
 
 test("a run stays paused until Play, and stops at Pause", async ({ lab, page }) => {
   await page.clock.install();
-  await lab.open("acks-1");
+  await lab.open("isr-shrink-expand");
   await page.clock.runFor(500);
-  await lab.expectStatus({ us: 2_980_000 });
+  await lab.expectStatus({ us: 950_000 });
   await expect(lab.narration).toHaveAttribute("aria-live", "polite");
   await lab.press("Home");
   await lab.element.getByRole("slider").fill("1");
@@ -78,7 +78,7 @@ test("a lesson plays to its last step and stops", async ({ lab, page }) => {
 });
 
 test("the slider reaches both ends of the run", async ({ lab }) => {
-  await lab.open("acks-1", 'step="last"');
+  await lab.open("isr-shrink-expand", 'step="last"');
   const slider = lab.element.getByRole("slider", { name: "Position in the run" });
   await slider.press("Home");
   await lab.expectStatus({ us: 0 });

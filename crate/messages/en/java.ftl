@@ -1,5 +1,6 @@
 ## While a program runs
 
+java-busy = The program is computing without waiting. It is stopped after { $millions } million instructions.
 java-busy-loop = the program has executed { $millions } million instructions without waiting: end this loop, or let it poll or sleep
 java-out-of-memory = the program needs more than { $mebibytes } MiB of memory, which is the limit here
 java-too-many-threads = the program has more than { $limit } threads, which is the limit here

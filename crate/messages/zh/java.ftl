@@ -1,5 +1,6 @@
 ## While a program runs
 
+java-busy = 程序一直在计算，没有任何等待。连续执行 { $millions } 百万条指令后，它会被停止。
 java-busy-loop = 程序连续执行了 { $millions } 百万条指令而没有任何等待：请结束这个循环，或在循环中调用 poll 或 sleep
 java-out-of-memory = 程序需要的内存超过了 { $mebibytes } MiB 的上限
 java-too-many-threads = 程序的线程数超过了 { $limit } 个的上限

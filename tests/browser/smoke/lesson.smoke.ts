@@ -37,7 +37,7 @@ for (const [name, start] of Object.entries({ Firefox: firefox, WebKitGTK: webKit
       await test.step("every step is reached and fits", async () => {
         await browser.open(`${baseURL}/?experiment=acks-and-failover&lang=en`);
         for (const step of [1, 2, 3, 4, 5]) {
-          if (step > 1) await click(browser, ".next");
+          await click(browser, ".next");
           await expectText(browser, "[aria-current=step]", String(step));
           await expect.poll(() => browser.evaluate(`${inLab(".traffic")} === null`)).toBe(true);
           await expect.poll(() => browser.evaluate(`(${layoutFaults})(${LAB}, ${JSON.stringify(RULES)})`)).toEqual([]);

@@ -248,3 +248,13 @@ fn an_editor_gets_corrections_completions_and_only_the_blocks_that_are_needed() 
     let completions = serde_json::to_value(JavaCompletions::at(vec![source("producer.")], 9)).unwrap();
     assert!(completions.as_array().unwrap().iter().any(|completion| completion["label"] == "beginTransaction"));
 }
+
+#[test]
+fn a_program_that_only_computes_says_so_before_its_limit() {
+    let mut playground = Playground::open(SINGLE);
+    playground.act(java("Busy", "while (true) {}"));
+    while playground.idle("Busy").is_empty() {
+        assert_eq!(playground.wait(20).process("Busy").state, JavaState::Running);
+    }
+    assert!(playground.idle("Busy").contains("computing without waiting"));
+}

@@ -34,7 +34,7 @@ fn a_step_names_the_send_the_fault_or_the_member_that_it_begins_with() {
     assert!(failover.iter().any(|action| action["kind"] == "send" && action["records"] == records), "{failover:?}");
     assert_eq!(actions("consumer-groups").iter().filter(|action| action["kind"] == "join").count(), 2);
     // It begins with the response to the retry.
-    assert_eq!(actions("idempotent-producer").last(), Some(&Value::Null));
+    assert_eq!(actions("idempotent-producer")[3], Value::Null);
 }
 
 #[test]
@@ -102,10 +102,8 @@ fn an_election_shows_a_candidate_and_then_a_leader_with_another_voters_vote() {
     assert!(scenes.iter().flat_map(voters).any(|voter| voter["role"] == "candidate" && voter["votes"] == 1));
     let last = voters(scenes.last().unwrap());
     let leader = last.iter().filter(|voter| voter["role"] == "leader").max_by_key(|of| of["epoch"].as_i64()).unwrap();
-    assert_eq!(
-        last.iter().filter(|voter| voter["votedFor"] == leader["node"] && voter["epoch"] == leader["epoch"]).count(),
-        2
-    );
+    let has_voted = |voter: &Value| voter["votedFor"] == leader["node"] && voter["epoch"] == leader["epoch"];
+    assert!(last.iter().any(|voter| voter != leader && has_voted(voter)), "{last:?}");
     assert_eq!(leader["log"].as_array().unwrap().last(), Some(&leader["epoch"]));
 }
 

@@ -38,7 +38,7 @@ export const labStyles = [
 ];
 
 /** The brokers' room in a 720 px column, until it has been measured. */
-export const DEFAULT_SPACE: Space = { width: 340, height: 350 };
+export const DEFAULT_SPACE: Space = { width: 324, height: 350 };
 
 export interface Surroundings {
   language: Language;

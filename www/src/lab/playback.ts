@@ -22,11 +22,11 @@ interface Played {
 
 export class Playback {
   speed = 1;
-  /** The step at which the current replay stops. */
-  replayEnd: number | undefined;
   readonly #played: Played;
   readonly #changed: () => void;
   #playing: AbortController | undefined;
+  /** The step at which the current replay stops. */
+  #replayEnd: number | undefined;
   #frameTime = 0;
   /** What remains of the way to the current step. */
   #phases: Phase[] = [];
@@ -53,13 +53,20 @@ export class Playback {
   /** The picture stays as it is. */
   pause(): void {
     this.#playing?.abort();
-    this.#playing = this.replayEnd = undefined;
+    this.#playing = this.#replayEnd = undefined;
   }
 
-  /** The picture moves to the end of the step. */
-  stop(): void {
+  /** Whether a replay has further steps to play. */
+  get isReplaying(): boolean {
+    return this.#replayEnd !== undefined && this.#replayEnd !== this.#played.run.state.step;
+  }
+
+  /** The picture moves to the end of the step, or of the replay. */
+  async stop(): Promise<void> {
+    const step = this.isReplaying ? this.#replayEnd : undefined;
     this.pause();
     this.#phases = [];
+    if (step !== undefined) await this.#played.run.go({ step });
   }
 
   /** Shows one phase of the way to the current step, or the step's own scene. */
@@ -70,7 +77,7 @@ export class Playback {
   /** Plays the steps from `first` to `last`. */
   replay(first: number, last: number): void {
     void this.#play(async (signal) => {
-      this.replayEnd = last;
+      this.#replayEnd = last;
       await this.#enter(first, signal);
       await this.#continue(first, last, signal, () => READING_MS.inReplay);
     });
@@ -155,7 +162,7 @@ export class Playback {
     const playing = (this.#playing = new AbortController());
     await loop(playing.signal);
     if (this.#playing !== playing) return;
-    this.#playing = this.replayEnd = undefined;
+    this.#playing = this.#replayEnd = undefined;
     this.#changed();
   }
 }

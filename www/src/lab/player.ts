@@ -75,7 +75,7 @@ export class Player {
   /** The step that the main button plays. */
   get nextStep(): StepView | undefined {
     const { timeline, step } = this.run.state;
-    if (step === undefined || this.playback.phase) return undefined;
+    if (step === undefined || this.playback.phase || this.playback.isReplaying) return undefined;
     return timeline.steps[this.isAtStart ? 0 : step + 1];
   }
 
@@ -172,19 +172,19 @@ export class Player {
         return;
       case "view":
         this.chosenView = command.view;
-        return;
+        return this.playback.isReplaying ? this.playback.stop() : undefined;
       case "predict":
         this.prediction = command.choice;
         return this.playback.stop();
       case "open-gap":
-        this.playback.stop();
+        await this.playback.stop();
         return this.#drawer.openGap(command);
       default: {
-        const skips = command.do === "move" && command.direction > 0 && this.playback.phase !== undefined;
-        const { replayEnd } = this.playback;
-        this.playback.stop();
+        const { phase, isReplaying } = this.playback;
+        const skips = command.do === "move" && command.direction > 0 && (phase !== undefined || isReplaying);
+        const stopped = this.playback.stop();
         this.#drawer.closeGap();
-        if (command.do === "apply" && replayEnd !== undefined) await this.run.go({ step: replayEnd });
+        if (isReplaying) await stopped;
         if (!skips) await this.#navigate(command);
       }
     }

@@ -97,7 +97,7 @@ export class StepLab extends LitElement implements StepLabElement {
         // Entries that were queued before a removal may still be delivered.
         if (signal.aborted) return;
         if (entries.at(-1)?.isIntersecting) this.seen = true;
-        else this.player?.playback.stop();
+        else void this.player?.playback.stop();
         this.requestUpdate();
       },
       { rootMargin: PRELOAD_MARGIN },
@@ -140,7 +140,7 @@ export class StepLab extends LitElement implements StepLabElement {
   async #followAttributes(player: Player, changed: PropertyValues): Promise<void> {
     if (changed.has("view")) player.chosenView = parseView(this.view, labMessages[this.#language]);
     if (!changed.has("step")) return;
-    player.playback.stop();
+    await player.playback.stop();
     const start = this.#start();
     player.holdsFirstStep = start === "first";
     await player.run.go(start);
@@ -244,7 +244,7 @@ export class StepLab extends LitElement implements StepLabElement {
   }
 
   #unload(): void {
-    this.player?.playback.stop();
+    this.player?.playback.pause();
     this.#loading.abort();
     this.#popover.close();
     this.player = this.playground = this.#shown = this.#startEngine = this.#engine.failure = undefined;
@@ -338,7 +338,7 @@ export class StepLab extends LitElement implements StepLabElement {
   }
 
   async #open(player: Player, details: Details, anchor?: Element): Promise<void> {
-    player.playback.stop();
+    await player.playback.stop();
     const { DetailsView } = await loadChunk(import("./details.js"));
     const { run } = player;
     if (this.player !== player || run.replaying) return;
@@ -350,7 +350,7 @@ export class StepLab extends LitElement implements StepLabElement {
 
   async #continueInPlayground(player: Player): Promise<void> {
     if (player.run.replaying) return;
-    player.playback.stop();
+    await player.playback.stop();
     this.#popover.close();
     if (this.#room.fullScreen) this.#room.toggleFullScreen();
     const link = parseLink(playgroundParameters(this.#name, player.run, {}));

@@ -125,14 +125,9 @@ export const playgroundStyles = css`
     font-size: 11px;
     line-height: 17px;
   }
-  /* Cards grow and shrink while time runs. Their controls stay in place only if nothing is centred. */
-  .flow {
-    margin-top: 0;
-  }
-  @container view (min-width: 561px) {
-    .flow {
-      align-items: flex-start;
-    }
+  /* Clients come and go while time runs. Their controls stay in place only if nothing is centred. */
+  .view .cluster {
+    grid-template-rows: 0 0 auto;
   }
   @container view (min-width: 561px) and (min-height: 420px) {
     .side {

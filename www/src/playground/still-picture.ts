@@ -41,6 +41,7 @@ export class StillPicture extends LitElement {
       ${clusterView({
         ...this.#drawer.drawShot(shot, [shot], lesson, this.#room.space),
         cells: lesson.cells,
+        details: lesson.details,
         text: clusterMessages[language],
         labelOf: clientLabels(lesson.clients, language),
         ...(controls && {

@@ -43,7 +43,7 @@ async function setState(lab: StepLab, link: StepLink): Promise<void> {
   const player = await lab.showLesson();
   if (!player) return;
   if (view && !player.tabs.includes(view)) throw new Error(labText.errors.view(view, player.tabs.join(", ")));
-  player.playback.stop();
+  await player.playback.stop();
   if (knobs) await setKnobs(lab, player, { ...parseKnobs(lab.knobs, labText), ...knobs }, text);
   const { stepCount } = player.run.state.lesson;
   if (typeof step === "number" && step >= Math.max(1, stepCount)) throw new Error(text.noStep(step + 1, stepCount));

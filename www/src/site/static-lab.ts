@@ -36,16 +36,16 @@ export interface StaticLab {
  */
 const SPACES: Record<0 | 1 | 2, [wide: Space, narrow: Space]> = {
   0: [
-    { width: 690, height: 351 },
-    { width: 356, height: 440 },
+    { width: 674, height: 351 },
+    { width: 338, height: 414 },
   ],
   1: [
-    { width: 450, height: 351 },
-    { width: 356, height: 359 },
+    { width: 442, height: 351 },
+    { width: 338, height: 333 },
   ],
   2: [
-    { width: 341, height: 351 },
-    { width: 356, height: 330 },
+    { width: 324, height: 351 },
+    { width: 338, height: 304 },
   ],
 };
 
@@ -88,6 +88,7 @@ export async function staticLab(
     const player = new Player(run, ignore);
     player.chosenView = parseView(view, text);
     const start = parseStep(step, text) ?? "first";
+    player.holdsFirstStep = start === "first";
     await run.go(typeof start === "number" ? { step: start } : start);
     const opening = pictures(player);
     await run.go("last");

@@ -73,7 +73,7 @@ function topics(lessons: ListedLesson[], listing: Listing): TemplateResult {
             <p class="question">${group.question[language]}</p>
           </hgroup>
           ${lessonLinks(
-            lessons.filter((lesson) => lesson.group === group),
+            group.lessons.flatMap((name) => lessons.filter((lesson) => lesson.name === name)),
             listing,
           )}
         </section>`,

@@ -22,6 +22,8 @@ use crate::ordered::BTreeMap;
 
 /// What a program may execute without ever waiting. It takes a few seconds.
 const BUSY_INSTRUCTIONS_MAX: u64 = 200_000_000;
+/// The limit takes the page many seconds to reach, so it says from here on what the program is doing.
+const BUSY_INSTRUCTIONS_NOTICED: u64 = 10_000_000;
 const THREADS_MAX: usize = 1_000;
 /// How often a thread stops at a line without waiting in between. Each stop is an event in the trace.
 const STOPS_MAX: u32 = 1_000;
@@ -210,6 +212,12 @@ impl Machine {
             self.busy_instructions = 0;
         }
         stop
+    }
+
+    /// `Some` while it has computed for long without waiting.
+    pub fn busy_notice(&self) -> Option<Message> {
+        let millions = BUSY_INSTRUCTIONS_MAX / 1_000_000;
+        (self.busy_instructions > BUSY_INSTRUCTIONS_NOTICED).then(|| message!("java-busy", millions))
     }
 
     fn next_thread(&mut self, now_us: u64) -> Option<usize> {

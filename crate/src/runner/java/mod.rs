@@ -119,6 +119,10 @@ impl Java {
         self.jvm().is_some_and(|jvm| jvm.is_interrupted)
     }
 
+    pub fn busy_notice(&self) -> Option<Message> {
+        self.jvm()?.machine.busy_notice()
+    }
+
     pub fn threads(&self) -> Vec<ThreadState> {
         self.jvm().map_or_else(Vec::new, |jvm| jvm.machine.threads())
     }

@@ -27,7 +27,7 @@ pub struct JavaProcess {
     threads: Vec<ThreadState>,
     /// The position on the clock of the threads' timeouts.
     pub clock_us: u64,
-    /// Why its consumers have nothing to read.
+    /// Why its consumers have nothing to read, or that it is only computing.
     pub idle: Vec<Message>,
 }
 
@@ -109,7 +109,7 @@ impl Session {
             sent: java.sent,
             threads: if with_threads { java.threads() } else { Vec::new() },
             clock_us: programs.begun().map_or(0, |begun| begun.0).saturating_add_signed(run.at()),
-            idle: own.filter_map(|client| observer.why_idle(client)).collect(),
+            idle: own.filter_map(|client| observer.why_idle(client)).chain(java.busy_notice()).collect(),
         }))
     }
 

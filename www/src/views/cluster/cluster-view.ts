@@ -58,18 +58,15 @@ export function clusterView(picture: Picture): TemplateResult {
     aria-label=${text.label}
     @keydown=${moveFocus}
   >
-    <svg
-      class="space"
-      width="1"
-      height=${Math.max(0, layout.spare - excerptHeight(picture)) / 2}
-      aria-hidden="true"
-    ></svg>
-    <div class="flow">
-      ${left.length > 0 ? html`<div class="side producers ${hasRight ? "" : "alone"}">${producers(left, picture)}</div>` : nothing}
-      <div class="brokers">${brokers(picture)} ${excerpt(picture)}</div>
-      ${hasRight ? html`<div class="side consumers ${left.length > 0 ? "" : "alone"} ${isCrowded ? "crowded" : ""}">${consumers(right, picture)}</div>` : nothing}
+    <svg class="space" width="1" height=${layout.height + excerptHeight(picture)} aria-hidden="true"></svg>
+    <div class="drawing">
+      <div class="flow">
+        ${left.length > 0 ? html`<div class="side producers ${hasRight ? "" : "alone"}">${producers(left, picture)}</div>` : nothing}
+        <div class="brokers">${brokers(picture)} ${excerpt(picture)}</div>
+        ${hasRight ? html`<div class="side consumers ${left.length > 0 ? "" : "alone"} ${isCrowded ? "crowded" : ""}">${consumers(right, picture)}</div>` : nothing}
+      </div>
+      ${legend(picture)}
     </div>
-    ${legend(picture)}
   </div>`;
 }
 

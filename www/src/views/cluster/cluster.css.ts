@@ -2,8 +2,8 @@ import { css } from "lit";
 
 export const clusterStyles = css`
   .cluster {
-    display: flex;
-    flex-direction: column;
+    display: grid;
+    grid-template: minmax(0, 1fr) auto minmax(min-content, 1fr) / minmax(0, 1fr);
     height: 100%;
     padding: 10px 14px 0;
     overflow: auto;
@@ -14,14 +14,15 @@ export const clusterStyles = css`
   .cluster p {
     margin: 0;
   }
-  /* It centres the brokers, and gives way to a taller column. Cards that grow then move nothing above or beside them. */
+  /* The drawing starts where the brokers would be centred, unless it is too tall. A card that grows then moves only those below it. */
   .space {
-    flex: 0 1 auto;
-    min-height: 0;
+    grid-area: 2 / 1;
+  }
+  .drawing {
+    grid-area: 2 / 1 / 4;
   }
   .flow {
     display: flex;
-    flex: none;
     align-items: flex-start;
     gap: clamp(26px, 4.8cqw, 56px);
   }
@@ -735,12 +736,10 @@ export const clusterStyles = css`
 
   .cluster .legend {
     display: flex;
-    flex: none;
     flex-wrap: wrap;
     justify-content: center;
     gap: 0 14px;
     min-height: 26px;
-    margin: 0 0 auto;
     padding-block: 7px 1px;
     color: var(--_soft);
     font-size: 12px;
@@ -841,6 +840,7 @@ export const clusterStyles = css`
 
   @container view (max-width: 560px) {
     .cluster {
+      grid-template-rows: minmax(0, 16px) 0 minmax(min-content, 1fr);
       padding: 6px 8px 0;
     }
     .flow {
@@ -856,7 +856,7 @@ export const clusterStyles = css`
       margin-left: 18px;
     }
     .space {
-      max-height: 30px;
+      height: 0;
     }
     .side,
     .side.alone {

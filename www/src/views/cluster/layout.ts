@@ -27,6 +27,8 @@ export interface Layout {
   tiles: boolean;
   /** Whether followers are tiles, and partitions in the same state share a summary, so that the leaders' logs fit. */
   followerTiles: boolean;
+  /** An estimate for the brokers, with the legend. */
+  height: number;
   /** Height that the brokers leave unused. */
   spare: number;
 }
@@ -51,6 +53,7 @@ const CARD_PADDING_X = 22;
 const CARD_HEIGHT = 39;
 const ROW_GAP = 2;
 const SUMMARY_HEIGHT = 19;
+const LEGEND_HEIGHT = 26;
 const TILE_HEIGHT = 20;
 const TRANSACTION_HEIGHT = 60;
 /** In a narrower card, the metadata log wraps below the header. */
@@ -133,7 +136,8 @@ export function layoutOf(
   const stripWidth = Math.max(120, space.width - CARD_PADDING_X - nameWidth);
   const brokers = nodes.filter(({ broker }) => broker).length;
   const extras =
-    (space.width < VOTER_HEADER_WIDTH ? (scene.voters?.length ?? 0) * VOTER_HEIGHT : 0) + (lesson.details.includes("sequence-numbers") ? REJECTION_HEIGHT : 0);
+    (space.width < VOTER_HEADER_WIDTH ? (scene.voters?.length ?? 0) * VOTER_HEIGHT : 0) +
+    (lesson.details.includes("sequence-numbers") ? REJECTION_HEIGHT : 0);
   const room =
     space.height - extras - brokers * CARD_HEIGHT - transactional * TRANSACTION_HEIGHT - shareRows * SHARE_ROW_HEIGHT;
 
@@ -165,6 +169,7 @@ export function layoutOf(
   const columnsOfSize = (size: Density): number => Math.floor((stripWidth - CELL_GAP) / (widthOf(size) + CELL_GAP));
   const sizes = DENSITIES.slice(DENSITIES.indexOf(density));
   const size = sizes.find((candidate) => columnsOfSize(candidate) >= COLUMNS_WANTED) ?? sizes.at(-2) ?? density;
+  const unused = spare(density) - (density.name === "huge" ? brokers * HUGE_HEADER_HEIGHT : 0);
   return {
     density: density.name,
     cellWidth: widthOf(size),
@@ -178,7 +183,8 @@ export function layoutOf(
     columns: tiles ? COLUMNS_MIN : Math.max(COLUMNS_MIN, columnsOfSize(size)),
     tiles,
     followerTiles,
-    spare: spare(density) - (density.name === "huge" ? brokers * HUGE_HEADER_HEIGHT : 0),
+    height: space.height - unused + LEGEND_HEIGHT,
+    spare: unused,
   };
 }
 
