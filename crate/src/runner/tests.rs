@@ -10,7 +10,8 @@ use crate::experiment::{
 };
 use crate::message::Language;
 use crate::node::{
-    AdminCommand, Exception, PartitionState, RawField, RawResponse, RecordMetadata, ReplicaRead, TopicPartition,
+    AdminCommand, ConsumerRecord, Exception, PartitionState, RawField, RawResponse, RecordMetadata, ReplicaRead,
+    TopicPartition,
 };
 use crate::ordered::BTreeMap;
 use crate::script::expression::Value;

@@ -11,7 +11,9 @@ const KEY_COLORS = 5;
 export function withKeysOf(scene: Scene, cells: CellText, known: string[]): string[] {
   if (known.length > KEY_COLORS) return known;
   const records = recordsOf(scene).sort((one, other) => (one.record ?? 0) - (other.record ?? 0));
-  const shown = records.flatMap(({ key, value }) => (key && (cells !== "value" || (value !== key && value?.startsWith(key))) ? key : []));
+  const shown = records.flatMap(({ key, value }) =>
+    key && (cells !== "value" || (value !== key && value?.startsWith(key))) ? key : [],
+  );
   return [...new Set([...known, ...shown])];
 }
 
