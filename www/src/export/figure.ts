@@ -134,7 +134,7 @@ export class StepFigure extends LitElement {
                   ${question ? html`<div class="question"><p>${markup(question.text)} ${question.choices.join(" / ")}</p></div>` : nothing}
                 </div>
               </div>
-              ${doing(player, language)}
+              ${doing(player, keys, language)}
             </div>`
           : nothing
       }
@@ -185,10 +185,10 @@ export class StepFigure extends LitElement {
   picture(): Picture {
     const lab = this.#part(".lab");
     const { width, height } = lab.getBoundingClientRect();
-    const layer = this.renderRoot.querySelector<HTMLElement>(".traffic");
-    layer?.toggleAttribute("hidden", true);
+    const moving = this.#moving();
+    for (const part of moving) part.hidden = true;
     const marks = capture(lab, this.#origin);
-    layer?.toggleAttribute("hidden", false);
+    for (const part of moving) part.hidden = false;
     return { width, height: Math.ceil(height), background: getComputedStyle(lab).backgroundColor, marks };
   }
 
@@ -199,10 +199,14 @@ export class StepFigure extends LitElement {
     const animations = moveTraffic(this.renderRoot, phase);
     const frames = fractions.map((fraction) => {
       for (const animation of animations) animation.currentTime = fraction * phase.ms;
-      return capture(this.#part(".traffic"), this.#origin);
+      return this.#moving().flatMap((part) => capture(part, this.#origin));
     });
     for (const animation of animations) animation.cancel();
     return frames;
+  }
+
+  #moving(): HTMLElement[] {
+    return [...this.renderRoot.querySelectorAll<HTMLElement>(".traffic, .timer")];
   }
 
   get #origin(): DOMPoint {

@@ -8,6 +8,7 @@ import { elapsed } from "../format.js";
 import { clusterMessages } from "../messages/cluster.js";
 import type { Language } from "../messages/language.js";
 import { trafficMessages } from "../messages/traffic.js";
+import { keyClass } from "../views/cluster/keys.js";
 import { shortLabel } from "../views/cluster/labels.js";
 import { messageClass } from "../views/cluster/traffic.js";
 import type { Player } from "./player.js";
@@ -19,7 +20,7 @@ const WITHOUT_CLIENT: WaitKind[] = ["broker-heartbeat", "follower", "transaction
 /** These count down to an instant, so they leave out the time that passed before the scene. */
 const COUNTDOWNS: WaitKind[] = ["acquisition-lock", "next-heartbeat", "auto-commit"];
 
-export function doing(player: Player, language: Language): TemplateResult | typeof nothing {
+export function doing(player: Player, keys: string[], language: Language): TemplateResult | typeof nothing {
   const { phase } = player.playback;
   if (!phase) return nothing;
   const { lesson } = player.run.state;
@@ -34,7 +35,7 @@ export function doing(player: Player, language: Language): TemplateResult | type
     return html`<p class="message ${messageClass(shown)}">
       <span class="note">${nameOf(shown.from)} → ${nameOf(shown.to)}</span>
       ${isResponse ? text.response(api) : api} ${shown.acknowledgement}
-      ${records.map((record) => html`<span class="chip">${shortLabel(record, lesson.cells)}</span>`)}
+      ${records.map((record) => html`<span class="chip ${keyClass(record, { keys })}">${shortLabel(record, lesson.cells)}</span>`)}
       ${moreRecords > 0 ? `+${moreRecords}` : nothing}
       ${fails(shown) ? html`<b>✕ ${isLost ? text.lost : error}</b>` : nothing}
       ${isUnread ? html`<b>${text.unread}</b>` : nothing}
@@ -47,6 +48,7 @@ export function doing(player: Player, language: Language): TemplateResult | type
         <time>${elapsed(untilUs - Math.max(fromUs, COUNTDOWNS.includes(kind) ? shot.us : fromUs))}</time>
       </span>
       ${setting ? html`<code>${setting.join("=")}</code>` : nothing}
+      <i class="timer"></i>
     </p>`;
   const action = actionOf(player.step, lesson, language);
   return html`<div class="doing" aria-hidden="true">

@@ -64,7 +64,8 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
   const { language, space, fullScreen, split, notice, popover } = surroundings;
   const text = labMessages[language];
   const { state } = player.run;
-  const { scene, keys } = player.drawing(space);
+  const drawing = player.drawing(space);
+  const { scene, keys } = drawing;
   const views = split ? player.tabs.slice(1) : player.tabs;
   const selected = views.includes(player.view) ? player.view : (views[0] ?? "cluster");
   // The cluster stands in for a view that waits for the engine.
@@ -82,7 +83,7 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
       ${traffic(player.playback.phase, state.lesson.cells, keys)} ${surroundings.engineStatus ?? nothing}
       ${surroundings.hasRecordOpen ? html`<div class="pane"></div>` : nothing}
     </div>
-    ${counters(scene, language)} ${narration(player, scene, language, split || shown === "cluster")}
+    ${counters(scene, language)} ${narration(player, drawing, language, split || shown === "cluster")}
     ${transport(player, language, surroundings.next)} ${footer(player, language)} ${stepList(state.timeline, language)}
     ${popover ?? nothing}
   `;

@@ -14,6 +14,7 @@ import { undoChanges } from "./branches.js";
 import { opens, raises } from "./commands.js";
 import { valueText } from "./counters.js";
 import { doing } from "./doing.js";
+import type { Drawing } from "./drawer.js";
 import { nameMarker } from "./names.js";
 import type { Player } from "./player.js";
 import { areRecorded } from "./recorded.js";
@@ -32,7 +33,12 @@ export function markup(text: string, plain = (part: string): Parts => [part]): P
 }
 
 /** `namesShapes` says whether the cluster is in view. */
-export function narration(player: Player, scene: Scene, language: Language, namesShapes: boolean): TemplateResult {
+export function narration(
+  player: Player,
+  { scene, keys }: Drawing,
+  language: Language,
+  namesShapes: boolean,
+): TemplateResult {
   const { step, playback } = player;
   const { shots, lesson } = player.run.state;
   const stepScene = namesShapes ? shots?.at(-1)?.scene : undefined;
@@ -46,7 +52,7 @@ export function narration(player: Player, scene: Scene, language: Language, name
     <div class="narration" aria-live=${playback.playing && !step ? "off" : "polite"}>
       ${keyed(playback.phase === undefined, html`<div class=${playback.phase ? "pending" : ""}>${content}</div>`)}
     </div>
-    ${doing(player, language)}
+    ${doing(player, keys, language)}
   </div>`;
 }
 

@@ -18,7 +18,7 @@ const en = {
   metadataLegend: "Metadata records show their epoch",
   position: (client: string | undefined): string => `${client ?? "a consumer"} reads here next`,
   backlog: "still to read",
-  lagChart: (peak: number): string => `lag over time, peak ${peak}`,
+  lagChart: "lag over time",
   sequenceLegend: "sequence number",
   rejected: (sequence: number, isDuplicate: boolean): string =>
     `#${sequence} ${isDuplicate ? "arrived again" : "arrived out of order"}, and was not written`,
@@ -136,7 +136,7 @@ const zh: ClusterMessages = {
   metadataLegend: "元数据格中的数字是纪元",
   position: (client) => `${client ?? "消费者"} 的消费位置`,
   backlog: "待读取",
-  lagChart: (peak) => `积压变化，峰值 ${peak}`,
+  lagChart: "积压变化",
   sequenceLegend: "序列号",
   rejected: (sequence, isDuplicate) => `#${sequence} ${isDuplicate ? "再次到达" : "乱序到达"}，没有写入`,
   actionsOf: (name) => `操作 ${name}`,

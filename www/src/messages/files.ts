@@ -57,6 +57,7 @@ const en = {
     timeIndex: "time index entry",
     scanned: "scanned",
     removed: "removed",
+    gap: "offsets without a record",
   },
 
   lookup: {
@@ -138,6 +139,7 @@ const zh: typeof en = {
     timeIndex: "时间索引项",
     scanned: "已扫描",
     removed: "被清除",
+    gap: "没有消息的位移",
   },
 
   lookup: {

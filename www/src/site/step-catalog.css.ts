@@ -57,7 +57,7 @@ export const catalogStyles = css`
   }
 
   .route {
-    margin-bottom: 20px;
+    margin-top: 20px;
     padding: 14px 12px 10px;
     border: 1px solid var(--_accent);
     border-radius: 14px;

@@ -120,7 +120,7 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
     @click=${action.click}
   >
     ${action.mark}
-    ${cutPeers(String(node.id), picture).length > 0 ? html`<span class="wire broken">${icon("close")}</span>` : nothing}
+    ${cutPeers(String(node.id), picture).some((peer) => !isCutFromAll(peer, picture)) ? html`<span class="wire broken">${icon("close")}</span>` : nothing}
     ${cardHeader("broker", name, pills, { node: node.id }, picture)} ${expiringSession(node, picture)}
     ${logs.filter((log) => !tiled.includes(log)).map(({ partition, replica, role }) => (only ? logStrip(partition, replica, picture) : namedLog(partition, replica, role, picture)))}
     ${

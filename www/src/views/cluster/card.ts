@@ -42,11 +42,18 @@ export function cutPeers(name: string, { scene }: Picture): string[] {
   return [...new Set(links.flat())].filter((end) => end !== name);
 }
 
+/** Whether a client has no link to any broker. Its own arrow then shows the cut, and otherwise the brokers do. */
+export function isCutFromAll(name: string, picture: Picture): boolean {
+  const peers = cutPeers(name, picture);
+  const isClient = picture.scene.clients.some((client) => client.name === name);
+  return isClient && picture.scene.nodes.every(({ id, broker }) => !broker || peers.includes(String(id)));
+}
+
 export function cutPill(name: string, picture: Picture): TemplateResult | typeof nothing {
   const peers = cutPeers(name, picture);
-  return peers.length > 0
-    ? pill(fixSpacing(picture.text.cutOff(peers.map(picture.labelOf).join(", "))), "bad")
-    : nothing;
+  const [broker] = picture.scene.nodes.filter(({ id, broker }) => broker && peers.join() === String(id));
+  const names = broker ? picture.text.broker(broker.id) : peers.map(picture.labelOf).join(", ");
+  return peers.length > 0 ? pill(fixSpacing(picture.text.cutOff(names)), "bad") : nothing;
 }
 
 /** Whose card it is. */

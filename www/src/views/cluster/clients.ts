@@ -6,7 +6,7 @@ import type { ClientView, GroupView, RecordList, RecordView, RowView } from "../
 import { opens } from "../../lab/commands.js";
 import { icon } from "../../lab/icons.js";
 import type { ShareMessages } from "../../messages/shares.js";
-import { cardAction, cardHeader, cutPeers, cutPill, memberTone, pill, statusPill, troubleOf } from "./card.js";
+import { cardAction, cardHeader, cutPill, isCutFromAll, memberTone, pill, statusPill, troubleOf } from "./card.js";
 import type { Picture } from "./cluster-view.js";
 import { keyClass } from "./keys.js";
 import { lagChart } from "./lag-chart.js";
@@ -125,10 +125,7 @@ function groupHeader(
 function clientCard(client: ClientView, picture: Picture): TemplateResult {
   const { text } = picture;
   const { name, status, network, error, group, assignment } = client;
-  // A link that is cut to some brokers only is drawn at those.
-  const peers = cutPeers(name, picture);
-  const isIsolated = picture.scene.nodes.every(({ id, broker }) => !broker || peers.includes(String(id)));
-  const isBroken = network?.fault === "lost" || isIsolated;
+  const isBroken = network?.fault === "lost" || isCutFromAll(name, picture);
   const kind = consumes(client.role) ? "consumer" : "producer";
   const action = cardAction(name, picture);
   const hasRecords =

@@ -8,7 +8,7 @@ import type { ClientView, LessonInfo, Scene } from "../../engine/index.js";
 import type { ClusterMessages } from "../../messages/cluster.js";
 import { boundariesOf } from "./boundaries.js";
 import { brokers } from "./brokers.js";
-import type { Card } from "./card.js";
+import { memberTone, type Card } from "./card.js";
 import { consumers, listsOf, producers } from "./clients.js";
 import { backlogOf } from "./cursors.js";
 import { excerpt, excerptHeight } from "./excerpt.js";
@@ -90,7 +90,7 @@ function legend(picture: Picture): TemplateResult {
   const unlabelled = layout.labelLines > 0 ? [] : logs;
   const bars = unlabelled.flatMap(({ partition, replica }) => boundariesOf(partition, replica, picture));
   const readers = new Set(logs.flatMap(({ partition }) => partition.positions ?? []).map(({ client }) => client));
-  const [reader] = readers.size === 1 ? [...readers].map(picture.labelOf) : [];
+  const [reader] = readers.size === 1 ? scene.clients.filter(({ name }) => readers.has(name)) : [];
   const hasSequences = logs.some(({ replica }) => replica.cells.some((cell) => cell && sequenceOf(cell, picture)));
   return html`<p class="legend">
     ${shares?.legend(picture)} ${layout.tiles ? html`<span>${text.tileLegend}</span>` : nothing}
@@ -102,7 +102,7 @@ function legend(picture: Picture): TemplateResult {
         >`,
     )}
     ${[...new Set(bars.map(({ kind }) => kind))].map((kind) => html`<span><i class="bar ${kind}"></i>${text[kind]}</span>`)}
-    ${readers.size > 0 ? html`<span><i class="cursor" aria-hidden="true">▼</i>${fixSpacing(text.position(reader))}</span>` : nothing}
+    ${readers.size > 0 ? html`<span><i class="cursor ${reader ? memberTone(reader, scene) : ""}" aria-hidden="true">▼</i>${fixSpacing(text.position(reader && picture.labelOf(reader.name)))}</span>` : nothing}
     ${logs.some(({ partition, replica }) => backlogOf(partition, replica, picture)) ? html`<span><i class="backlog"></i>${text.backlog}</span>` : nothing}
     ${hasSequences ? html`<span><b>#</b>${text.sequenceLegend}</span>` : nothing}
     ${scene.voters ? html`<span>${text.metadataLegend}</span>` : nothing}

@@ -52,6 +52,12 @@ export const clusterStyles = css`
   .brokers {
     flex: 1;
   }
+  /* An arrow leads to the cluster, and not to the broker that happens to be beside it. */
+  .brokers:has(.broker ~ .broker) {
+    border-radius: 4px;
+    outline: 1px dashed var(--_lane);
+    outline-offset: 4px;
+  }
   /* Room for the messages between them. */
   .brokers:only-child {
     margin-left: 16px;
@@ -595,7 +601,7 @@ export const clusterStyles = css`
 
   .cursor {
     fill: var(--tone);
-    color: var(--_accent);
+    color: var(--tone, var(--_soft));
     font-style: normal;
   }
   .backlog {
@@ -652,7 +658,7 @@ export const clusterStyles = css`
     margin-left: -5px;
   }
   .cluster .broker .wire {
-    inset: calc(50% - 9px) auto auto -19px;
+    inset: calc(50% - 9px) auto auto -16px;
     rotate: none;
   }
   .group > .wire {

@@ -21,6 +21,6 @@ export function lagChart(id: string, lag: number, { scene, us, text }: Picture):
     <svg width=${WIDTH} height=${HEIGHT} viewBox="0 0 ${WIDTH} ${HEIGHT}" aria-hidden="true">
       <path d="M0 ${HEIGHT - 1}${line}V${HEIGHT - 1}H${WIDTH}z" />
     </svg>
-    <span class="note">${text.lagChart(peak)}</span>
+    <span class="note">${text.lagChart}</span>
   </div>`;
 }

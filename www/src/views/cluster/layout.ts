@@ -156,7 +156,8 @@ export function layoutOf(
     SUMMARY_HEIGHT + brokers * TILE_HEIGHT + partitions.length * rowHeight(density);
   const spare = (density: Density): number => room - (followerTiles ? tiledHeight : fullHeight)(density);
   const fits = (candidate: Density): boolean => spare(candidate) >= (candidate.name === "huge" ? HUGE_SPARE_MIN : 0);
-  const crowded = clients.length > HUGE_CLIENTS_MAX || transactional > 0 || hasWorkers(scene);
+  const hasTallCard = clients.some(({ processed }) => processed) || scene.lagCharts !== undefined;
+  const crowded = clients.length > HUGE_CLIENTS_MAX || transactional > 0 || hasWorkers(scene) || hasTallCard;
   const density = DENSITIES.slice(crowded ? 1 : 0).find(fits) ?? DENSITIES[5];
   const widest = Math.floor((stripWidth - CELL_GAP) / COLUMNS_MIN) - CELL_GAP;
   const labelRoom = Math.min(labelColumns, Math.floor((widest - CELL_PADDING) / (DENSITIES[3].font * CHARACTER_EM)));

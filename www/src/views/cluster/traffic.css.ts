@@ -107,6 +107,8 @@ export const trafficStyles = css`
     color: var(--_lost);
   }
   .wait {
+    position: relative;
+    padding-bottom: 4px;
     background: var(--_warn-fill);
   }
   .wait time {
@@ -120,7 +122,7 @@ export const trafficStyles = css`
       font-size: 11px;
       line-height: 16px;
     }
-    .moving .chip + .chip {
+    .moving .chip + * {
       display: none;
     }
     .doing {

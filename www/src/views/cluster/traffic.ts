@@ -1,4 +1,4 @@
-// What is drawn between the cards from one scene to the next: messages on their way, or the progress of a wait.
+// What is drawn between the cards from one scene to the next: messages on their way.
 
 import { html, nothing, type TemplateResult } from "lit";
 import { keyed } from "lit/directives/keyed.js";
@@ -24,24 +24,23 @@ export function traffic(phase: Phase | undefined, cells: CellText, keys: string[
   const label = (message: ShotMessage): TemplateResult => {
     // The response to a Produce request acknowledges its records, and does not carry them.
     const carried = fails(message) || (message.isResponse && message.api === "Produce") ? [] : message.records;
-    const symbol = fails(message) ? "✕" : message.isResponse ? "✓" : "";
+    const symbol = fails(message) ? "✕" : message.isResponse && !message.isBackground ? "✓" : "";
+    const more = message.moreRecords > 0 ? html`<span>+${message.moreRecords}</span>` : nothing;
     return html`<svg class="path ${messageClass(message)}"><path /></svg>
       <p class="moving ${messageClass(message)}">
         ${carried.map((record) => html`<span class="chip ${keyClass(record, { keys })}">${shortLabel(record, cells, undefined, LABEL_COLUMNS)}</span>`)}
-        ${carried.length > 0 || message.isBackground ? nothing : symbol}
+        ${carried.length > 0 ? more : symbol}
       </p>`;
   };
-  const content = html`<div class="traffic" aria-hidden="true">
-    ${phase.messages?.map(label)} ${phase.wait ? html`<i class="timer"></i>` : nothing}
-  </div>`;
+  const content = html`<div class="traffic" aria-hidden="true">${phase.messages?.map(label)}</div>`;
   return keyed(phase, content);
 }
 
-/** Starts the motion of what `traffic` has drawn. */
+/** Starts the motion of the messages, or of the timer of a wait. */
 export function moveTraffic(root: ParentNode, { messages = [], ms }: Phase): Animation[] {
   const [layer, column] = [root.querySelector(".traffic"), root.querySelector(".brokers")];
   const timing = { duration: ms, fill: "both" } as const;
-  const timer = layer?.querySelector(".timer");
+  const timer = root.querySelector(".timer");
   if (timer) return [timer.animate({ scale: ["0 1", "1 1"] }, timing)];
   if (!layer || !column) return [];
 

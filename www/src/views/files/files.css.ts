@@ -307,6 +307,9 @@ export const filesStyles = css`
   }
   .record.gap b {
     min-width: 30px;
+  }
+  .record.gap b,
+  .sample.gap {
     border: 1.5px dotted var(--_lane);
     border-radius: 6px;
     background: none;

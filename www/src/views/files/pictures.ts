@@ -5,7 +5,7 @@ import { html, nothing, type TemplateResult } from "lit";
 import type { BatchInfo, Directory, FileInfo, Lookup } from "../../engine/index.js";
 import type { FilesMessages } from "../../messages/files.js";
 import { fileSize, isSegment, type Context, type Mode } from "./context.js";
-import { PAGE_BATCHES, isUnflushed, segmentCard, type Card } from "./segment.js";
+import { hasGap, PAGE_BATCHES, isUnflushed, segmentCard, type Card } from "./segment.js";
 
 /** The file list leads to the others. */
 const CARDS_MAX = 6;
@@ -162,5 +162,6 @@ function legend(cards: Card[], { legend: text }: FilesMessages): TemplateResult 
       "ab",
       text.removed,
     )}
+    ${item(cards.some(hasGap), "gap", "", text.gap)}
   </p>`;
 }

@@ -79,11 +79,8 @@ export function strip(card: Card, context: Context): TemplateResult {
       : html`<button class="more" aria-label=${text.otherBatches(count)} ?disabled=${!go} @click=${opens(position)}>
           ⋯
         </button>`;
-  // A segment is named after its first offset, also once compaction has removed that.
-  const first = skipped === 0 ? parseInt(file.name, 10) : NaN;
   const batch = (info: BatchInfo, index: number): TemplateResult =>
-    html`${gap((batches[index - 1]?.lastOffset ?? first - 1) + 1, info.baseOffset)}
-    ${batchButton(info, card, context, opens(info.position))}`;
+    html`${gap(expectedOffset(card, index), info.baseOffset)} ${batchButton(info, card, context, opens(info.position))}`;
   return html`<div class="strip">
     ${more(previous, skipped)} ${batches.map(batch)} ${more(next, total - skipped - batches.length)}
     ${
@@ -113,6 +110,18 @@ export function strip(card: Card, context: Context): TemplateResult {
     ${total === 0 && !damage ? html`<span class="nothing">${text.empty}</span>` : nothing}
   </div>`;
 }
+
+/** Where a batch starts unless offsets before it were removed. A segment keeps the name of its first offset. */
+function expectedOffset({ file, page: { batches, skipped } }: Card, index: number): number {
+  const previous = batches[index - 1];
+  return previous ? previous.lastOffset + 1 : skipped === 0 ? parseInt(file.name, 10) : NaN;
+}
+
+export const hasGap = (card: Card): boolean =>
+  card.page.batches.some(
+    ({ baseOffset, lastOffset, recordCount }, index) =>
+      expectedOffset(card, index) < baseOffset || (recordCount > 0 && recordCount <= lastOffset - baseOffset),
+  );
 
 /** The offsets from `from` to before `to`, which have no record. */
 function gap(from: number, to: number): TemplateResult | typeof nothing {

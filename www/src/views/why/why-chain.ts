@@ -32,7 +32,7 @@ export class StepWhy extends LitElement {
     shared,
     css`
       p {
-        margin: 0 0 8px;
+        margin: 4px 0;
         padding: 6px 9px;
         border-radius: 6px;
         background: var(--_warn-fill);
@@ -44,9 +44,13 @@ export class StepWhy extends LitElement {
         font: 12px var(--_mono);
       }
       ol {
+        columns: 2 300px;
         margin: 0;
         padding: 0;
         list-style: none;
+      }
+      li {
+        break-inside: avoid;
       }
       li button {
         display: flex;
