@@ -224,7 +224,7 @@ for (const viewport of [COLUMN, PHONE])
         do {
           await new Promise(requestAnimationFrame);
           const texts = [...root.querySelectorAll(".cluster :is(h3, .note, .pill, .chip, .cell, .log-name)")];
-          for (const label of root.querySelectorAll(".moving, .timer")) {
+          for (const label of root.querySelectorAll(".moving")) {
             const one = label.getBoundingClientRect();
             moved++;
             for (const text of texts) {

@@ -155,3 +155,13 @@ test("without light-dark() the colours follow the system and the theme attribute
     await expect(lab.element.locator(".cell rect").first()).not.toHaveCSS("fill", "rgb(0, 0, 0)");
   }
 });
+
+test("a step highlights its printed lines, and ends the output with them", async ({ lab }) => {
+  await lab.open("config-errors", 'step="2"');
+  await expect(lab.element.locator(".output tbody tr")).toHaveCount(6);
+  await expect(lab.element.locator(".output .new")).toContainText([
+    "acks=1: constructed",
+    "at most 5",
+    "six in flight",
+  ]);
+});

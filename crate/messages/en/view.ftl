@@ -10,6 +10,7 @@ narration-no-value = no value
 narration-empty-placeholder = placeholder { $number } of `text.{ $language }` has no value
 narration-no-answer = the question's `answer` has no value
 narration-answer-not-a-choice = the question's `answer` is { $value }, which is not one of its choices
+narration-no-line = cannot show line { $line }: the output has { $count } so far, counted from 1, and must have at most { $max }
 narration-no-partition = the broker has no such partition
 narration-no-file = there is no file `{ $name }`
 narration-no-batch = no batch holds offset { $offset }

@@ -10,6 +10,7 @@ narration-no-value = 空值
 narration-empty-placeholder = `text.{ $language }` 的第 { $number } 个占位符没有值
 narration-no-answer = 问题的 `answer` 没有值
 narration-answer-not-a-choice = 问题的 `answer` 是 { $value }，不在选项之中
+narration-no-line = 无法显示第 { $line } 行：目前共输出 { $count } 行，行号从 1 开始，且总数不能超过 { $max }
 narration-no-partition = 这个 broker 上没有该分区
 narration-no-file = 没有文件 `{ $name }`
 narration-no-batch = 没有批次包含位移 { $offset }

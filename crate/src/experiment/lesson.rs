@@ -198,6 +198,8 @@ pub struct NarrationStep {
     pub view: Option<Tab>,
     pub files: Option<FilesFocus>,
     pub(crate) frame: Option<FrameFocus>,
+    /// The printed lines that it is about, from 1.
+    pub(crate) lines: Vec<u32>,
     pub question: Option<Prediction>,
 }
 

@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use super::observer::Observer;
+use super::scene::OUTPUT_LINES_MAX;
 use super::state::servers;
 use super::step_action::{self, StepAction};
 use super::{Outcome, Snapshot, StepFrame, files, step_frame};
@@ -32,6 +33,10 @@ pub struct StepView {
     pub files: Option<FilesFocus>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub frame: Option<StepFrame>,
+    /// The printed lines that it is about, from 1.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    pub(crate) lines: Vec<u32>,
     /// The topics to draw, as this or an earlier step has set them. If empty, the lesson's.
     pub topics: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -146,6 +151,12 @@ impl Narrator {
                 .map_err(|problem| problems.push(message!("narration-key", key = "frame", problem)))
                 .ok()
         });
+        let count = snapshot.lab.programs().output().len();
+        let is_printed = |line: &&u32| count <= OUTPUT_LINES_MAX && (1..=count).contains(&(**line as usize));
+        if let Some(line) = step.lines.iter().find(|line| !is_printed(line)) {
+            let problem = message!("narration-no-line", line, count, max = OUTPUT_LINES_MAX);
+            problems.push(message!("narration-key", key = "lines", problem));
+        }
         let en = fill(&step.text.en, &observer, &self.presentation, "en", |text| text.en, &mut problems);
         let zh = fill(&step.text.zh, &observer, &self.presentation, "zh", |text| text.zh, &mut problems);
         let earlier_topics = self.steps.last().map(|step| &step.topics).filter(|_| step.topics.is_empty());
@@ -157,6 +168,7 @@ impl Narrator {
             view: step.view,
             files: step.files.clone(),
             frame,
+            lines: step.lines.clone(),
             topics: earlier_topics.unwrap_or(&step.topics).clone(),
             question: step.question.as_ref().map(|asked| question(asked, &self.presentation)),
             action: step_action::of(snapshot, &self.presentation, first_event),

@@ -100,6 +100,13 @@ text = { en = "{values(ok)}", zh = "{values(ok)}" }
 }
 
 #[test]
+fn a_line_that_is_not_printed_is_a_problem() {
+    let steps = "[[step]]\nwhen = 'count(ok) > 0'\ntext = 'a'\n".repeat(3);
+    let problems = explain(&format!("{steps}lines = [1]")).problems;
+    assert!(matches!(&problems[..], [only] if only.starts_with("step 3: `lines`: cannot show line 1")), "{problems:?}");
+}
+
+#[test]
 fn a_false_check_a_missing_value_and_a_wrong_answer_are_problems() {
     let explanation = explain(
         r#"

@@ -108,7 +108,12 @@ export function view(
     }
     case "output": {
       const previousUs = step === undefined ? position.us - 1 : (timeline.steps[step - 1]?.us ?? Infinity);
-      return outputView(drawing.scene, previousUs, labMessages[language], labelOf);
+      return outputView(
+        drawing.scene,
+        { sinceUs: previousUs, lines: player.step?.lines },
+        labMessages[language],
+        labelOf,
+      );
     }
     case "chart":
       return chartView(drawing.scene, language);

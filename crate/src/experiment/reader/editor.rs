@@ -65,7 +65,7 @@ const TABLES: [(&str, &str); 23] = [
     ("knob", "name label values default suggest labels experiments"),
     ("counter", "label is alarm only"),
     ("bar", "label is unit only"),
-    ("step", "when check text topics view files frame question only"),
+    ("step", "when check text topics view files frame lines question only"),
     ("step.files", "partition broker file batch field offset timestamp steps compaction"),
     ("step.frame", "api direction client node fields"),
     ("step.question", "text answer choices"),

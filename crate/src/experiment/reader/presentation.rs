@@ -215,6 +215,9 @@ impl Reader<'_> {
         };
         let files = section.optional("files", |section, key| self.files(section.section(key, "`files`")?))?;
         let frame = section.optional("frame", |section, key| self.frame(section.section(key, "`frame`")?))?;
+        let lines = section.optional("lines", Section::ints)?.unwrap_or_default();
+        // A line that does not exist is reported at the step.
+        let lines: Vec<u32> = lines.iter().map(|line| line.value.try_into().unwrap_or(0)).collect();
         let step = NarrationStep {
             when,
             check: section.optional("check", |section, key| self.condition(section, key))?,
@@ -223,9 +226,11 @@ impl Reader<'_> {
             view: self
                 .view(&mut section)?
                 .or(files.as_ref().map(|_| Tab::Files))
-                .or(frame.as_ref().map(|_| Tab::Sequence)),
+                .or(frame.as_ref().map(|_| Tab::Sequence))
+                .or(lines.first().map(|_| Tab::Output)),
             files,
             frame,
+            lines,
             question: section
                 .optional("question", |section, key| self.question(section.section(key, "`question`")?))?,
         };

@@ -23,7 +23,7 @@ use crate::experiment::{ClientKind, Detail, Presentation, Role, Text};
 use crate::node::Duration;
 use crate::script::expression::{Expr, Value};
 
-const OUTPUT_LINES_MAX: usize = 200;
+pub(super) const OUTPUT_LINES_MAX: usize = 200;
 
 /// Half a minute.
 const LAG_POINTS_MAX: usize = 60;

@@ -9,6 +9,7 @@ import {
   cardHeader,
   cutPeers,
   cutPill,
+  isCutFromAll,
   memberTone,
   pill,
   statusPill,

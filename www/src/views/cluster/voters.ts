@@ -11,7 +11,7 @@ export function voterPill({ id, status }: NodeView, { scene, text }: Picture): T
   const voter = voters.find(({ node }) => node === id);
   if (!voter || status !== "running") return nothing;
   const candidate = text.candidates[voter.role];
-  if (candidate) return pill(`${candidate}: ${text.votes(voter.votes, voters.length)}`, "warn");
+  if (candidate) return pill(text.votes(candidate, voter.votes, voters.length), "warn");
   const { votedFor = id } = voter;
   return votedFor === id || voter.role === "follower" ? nothing : pill(text.votedFor(votedFor), "plain");
 }

@@ -44,6 +44,7 @@ export function batchMap(
 export const batchMapStyles = css`
   .batch-map {
     display: flex;
+    flex-wrap: wrap;
     gap: 2px;
     margin-bottom: 6px;
     font-size: 12px;

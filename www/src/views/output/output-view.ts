@@ -8,13 +8,14 @@ import { escapeRegExp } from "../../escape-regexp.js";
 import { elapsed } from "../../format.js";
 import type { LabMessages } from "../../messages/lab.js";
 
-/** Lines printed after `sinceUs` are highlighted. Client names in them are listed below with their labels. */
+/** Highlights the `lines` of a step, which end the output, or else those printed after `sinceUs`. Client names in them are listed below with their labels. */
 export function outputView(
-  { output, clients }: Scene,
-  sinceUs: number,
+  { output: all, clients }: Scene,
+  { sinceUs, lines }: { sinceUs: number; lines: number[] | undefined },
   text: LabMessages,
   labelOf: LabelOf,
 ): TemplateResult {
+  const output = lines ? all.slice(0, Math.max(...lines)) : all;
   const isPrinted = (name: string): boolean => {
     const word = new RegExp(`(?<!\\w)${escapeRegExp(name)}(?!\\w)`);
     return output.some((line) => word.test(line.text));
@@ -31,8 +32,8 @@ export function outputView(
         </thead>
         <tbody>
           ${output.map(
-            ({ us, text: line }) =>
-              html`<tr class=${us > sinceUs ? "new" : ""}>
+            ({ us, text: line }, index) =>
+              html`<tr class=${(lines?.includes(index + 1) ?? us > sinceUs) ? "new" : ""}>
                 <td>${elapsed(us)}</td>
                 <td>${line}</td>
               </tr>`,
@@ -66,10 +67,7 @@ export const outputStyles = css`
     font: 13px/1.4 var(--_mono);
   }
   .output th {
-    position: sticky;
-    top: 0;
     padding: 10px 8px 4px;
-    background: var(--_bg);
     color: var(--_soft);
     font: 12px var(--_sans);
     text-align: start;
