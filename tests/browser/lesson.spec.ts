@@ -26,6 +26,16 @@ test("a lesson opens before its first step, and the reader causes each step", as
   await expect(lab.element.locator('[data-shape="card 1"]')).toContainText("crashed");
 });
 
+test("the link to the scene before the first step opens that scene", async ({ lab, page }) => {
+  await lab.open(LESSON);
+  const { link } = await lab.status();
+  await lab.button("Send a, b, c").click();
+  await lab.expectStatus({ link: link.replace("step=0", "step=1") });
+  await page.evaluate((hash) => (location.hash = hash), link);
+  await page.reload();
+  await expect(lab.next).toHaveText("Send a, b, c");
+});
+
 test("on a phone, a lesson ends with its cure and then with what the page offers", async ({ lab, page, host }) => {
   await page.setViewportSize(PHONE);
   await host.open(`<step-lab experiment="${LESSON}" step="last"><a slot="next" href="on.html">Go on</a></step-lab>`);

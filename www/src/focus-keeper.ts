@@ -14,15 +14,13 @@ export class FocusKeeper implements ReactiveController {
     host.addController(this);
   }
 
-  focusFallback(): void {
-    this.#host.shadowRoot?.querySelector<HTMLElement>(this.#fallback)?.focus({ preventScroll: true });
-  }
-
   hostUpdate(): void {
     this.#hadFocus = Boolean(this.#host.shadowRoot?.activeElement);
   }
 
   hostUpdated(): void {
-    if (this.#hadFocus && !this.#host.shadowRoot?.activeElement) this.focusFallback();
+    const root = this.#host.shadowRoot;
+    if (this.#hadFocus && !root?.activeElement)
+      root?.querySelector<HTMLElement>(this.#fallback)?.focus({ preventScroll: true });
   }
 }

@@ -20,7 +20,6 @@ pub(crate) enum VoterRole {
 
 pub(crate) struct VoterState {
     pub role: VoterRole,
-    pub epoch: i32,
     pub voted_for: Option<i32>,
     /// Granted in this node's own election.
     pub votes: usize,
@@ -39,7 +38,6 @@ impl Quorum {
         };
         self.config.is_voter().then(|| VoterState {
             role,
-            epoch: self.election.epoch,
             voted_for: self.election.voted.map(|voted| voted.id),
             votes: election.map_or(0, |election| election.voters(Some(true)).count()),
         })

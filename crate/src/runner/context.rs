@@ -157,7 +157,7 @@ impl<'a> Context<'a> {
         self.processes[self.client].finish_due_tasks(self.now, self.recorder);
     }
 
-    /// What the reader has added to the time for each record.
+    /// The reader's time for each record, which replaces the program's own.
     pub fn processing_time(&self) -> Option<Duration> {
         self.processes[self.client].direct.processing_time()
     }

@@ -71,6 +71,10 @@ impl Programs {
         self.processes.iter().flat_map(|process| process.direct.pending_topics()).collect()
     }
 
+    pub(crate) fn pending_admin_action(&self) -> Option<usize> {
+        self.processes.iter().filter_map(|process| process.direct.pending_admin_action()).max()
+    }
+
     /// Why the n-th control failed after it was accepted.
     pub(crate) fn action_error(&self, action: usize) -> Option<&Message> {
         self.actions.error(action)

@@ -228,6 +228,11 @@ impl DirectControl {
         })
     }
 
+    /// The last control whose admin request has no answer yet.
+    pub fn pending_admin_action(&self) -> Option<usize> {
+        self.queue.iter().rfind(|(_, command)| matches!(command, Command::Admin(_))).map(|(action, _)| *action)
+    }
+
     /// `None` while the client boots or is in a call.
     pub fn next_command(&self) -> Option<Command> {
         let (_, command) = self.queue.front()?;

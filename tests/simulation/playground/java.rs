@@ -127,7 +127,7 @@ fn stepping_visits_each_line_in_both_directions_with_its_variables() {
     let breakpoint = json!({ "program": "p", "isBackward": false, "breakpoints": [{ "source": 0, "line": 3 }] });
     let thread = [(); 2].map(|()| playground.step_to(breakpoint.clone()).unwrap())[1].clone();
     let variables = thread["variables"].as_array().unwrap();
-    assert_eq!(variables[..2], [json!({ "name": "i", "value": "1" }), json!({ "name": "sent", "value": "t-0@1" })]);
+    assert_eq!(variables[..2], [json!({ "name": "sent", "value": "t-0@1" }), json!({ "name": "i", "value": "1" })]);
     assert_eq!((playground.printed("p"), playground.values("t").len()), (vec!["t-0@0".to_owned()], 2));
 }
 

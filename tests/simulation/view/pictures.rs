@@ -5,7 +5,7 @@ use steplog::native::experiment;
 use steplog::view::session::{Anomaly, Session, WhyQuery, WhyReason};
 use steplog::view::{RecordMark, WhyKind};
 
-use super::{cells, final_scene, scene};
+use super::{cells, final_scene, scene, session};
 
 fn lesson(name: &str, knobs: &[(&str, &str)]) -> Session {
     let knobs = knobs.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
@@ -63,6 +63,58 @@ fn the_records_that_retention_deleted_unread_are_missed_and_have_a_cause() {
 }
 
 #[test]
+fn a_consumer_that_has_read_past_a_deleted_commit_marker_has_missed_nothing() {
+    let file = r#"
+        seed = 1
+        places = ["page"]
+        title = { en = "Marker", zh = "标记" }
+        cluster.node = [{ id = 1, roles = ["broker", "controller"] }]
+        topic = [{ name = "t", partitions = 1, replication_factor = 1 }]
+
+        [[client]]
+        name = "P"
+        kind = "producer"
+        config = { "transactional.id" = "p" }
+        program = """
+init_transactions
+begin_transaction
+await send(t, a)
+commit_transaction
+wait 1 s
+reach written
+wait for Operator
+begin_transaction
+await send(t, b)
+commit_transaction
+"""
+
+        [[client]]
+        name = "C"
+        kind = "consumer"
+        program = """
+wait until reached(written)
+assign(t-0, earliest)
+poll until 1 records
+reach read
+wait for P
+poll until 1 records
+"""
+
+        [[client]]
+        name = "Operator"
+        kind = "admin"
+        program = """
+wait until reached(read)
+delete_records(t-0, 2)
+wait 1 s
+"""
+    "#;
+    let mut session = session::start(experiment::read_lesson("marker", "marker.toml", file).unwrap());
+    let totals = json!(final_scene(&mut session).totals);
+    assert_eq!([&totals["received"], &totals["missed"]], [2, 0]);
+}
+
+#[test]
 fn a_position_is_the_offset_after_the_last_record_received() {
     let mut session = lesson("consumer-lag", &[]);
     for step in 1..session.timeline().unwrap().steps.len() {
@@ -101,10 +153,11 @@ fn an_election_shows_a_candidate_and_then_a_leader_with_another_voters_vote() {
     let voters = |scene: &Value| scene["voters"].as_array().unwrap().clone();
     assert!(scenes.iter().flat_map(voters).any(|voter| voter["role"] == "candidate" && voter["votes"] == 1));
     let last = voters(scenes.last().unwrap());
-    let leader = last.iter().filter(|voter| voter["role"] == "leader").max_by_key(|of| of["epoch"].as_i64()).unwrap();
-    let has_voted = |voter: &Value| voter["votedFor"] == leader["node"] && voter["epoch"] == leader["epoch"];
+    let last_epoch = |voter: &Value| voter["log"].as_array().unwrap().last().and_then(Value::as_i64);
+    let leader = last.iter().filter(|voter| voter["role"] == "leader").max_by_key(|of| last_epoch(of)).unwrap();
+    let has_voted = |voter: &Value| voter["votedFor"] == leader["node"] && last_epoch(voter) == last_epoch(leader);
     assert!(last.iter().any(|voter| voter != leader && has_voted(voter)), "{last:?}");
-    assert_eq!(leader["log"].as_array().unwrap().last(), Some(&leader["epoch"]));
+    assert!(voters(&scenes[0]).iter().all(|voter| last_epoch(voter) < last_epoch(leader)), "{last:?}");
 }
 
 #[test]

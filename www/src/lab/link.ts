@@ -33,7 +33,7 @@ const END = "end";
 /** The query parameter that carries a link on a page whose fragment is not ours. */
 const QUERY = "steplog";
 
-/** `extra` holds further parameters; empty ones are left out. */
+/** `extra` holds further or replacing parameters; empty ones are left out. */
 export function linkParameters(name: string, run: ShownRun, extra: Record<string, string | undefined>): string {
   const { lesson, position, step } = run.state;
   const parameters = new URLSearchParams({ lab: name, v: VERSION, seed: lesson.seed });
@@ -97,6 +97,7 @@ export function parseLink(text: string): Link {
 
 function destinationOf(parameters: URLSearchParams): Destination | undefined {
   const [step, at] = [parameters.get("step") ?? "", parameters.get("at") ?? ""];
+  if (step === "0") return "first";
   if (/^[1-9]\d*$/.test(step)) return { step: Number(step) - 1 };
   if (/^\d+$/.test(at)) return { us: Number(at) };
   return at === "end" ? "last" : undefined;

@@ -177,17 +177,25 @@ export class Player {
         this.prediction = command.choice;
         return this.playback.stop();
       case "open-gap":
-        await this.playback.stop();
+        await this.showStepResult();
         return this.#drawer.openGap(command);
       default: {
         const { phase, isReplaying } = this.playback;
         const skips = command.do === "move" && command.direction > 0 && (phase !== undefined || isReplaying);
+        // Back counts from the step that is shown, not from the end of a replay.
+        if (command.do === "move" && command.direction < 0) this.playback.pause();
         const stopped = this.playback.stop();
         this.#drawer.closeGap();
         if (isReplaying) await stopped;
         if (!skips) await this.#navigate(command);
       }
     }
+  }
+
+  /** Shows the scene at the run's position, which is what the session describes. */
+  showStepResult(): Promise<void> {
+    this.holdsFirstStep = false;
+    return this.playback.stop();
   }
 
   #playOrPause(): void {
@@ -246,7 +254,7 @@ export class Player {
   /** Plays the steps up to the current one again, from the first that differs from those of the previous run. */
   #replayDifference(previous: StepView[]): void {
     const { step, timeline } = this.run.state;
-    if (step === undefined || this.isAtStart || !this.#animatedView()) return;
+    if (step === undefined || this.run.replaying || this.isAtStart || !this.#animatedView()) return;
     const differs = ({ text, us }: StepView, index: number): boolean =>
       text.en !== previous[index]?.text.en || Math.abs(us - previous[index].us) > SAME_STEP_US;
     const first = timeline.steps.findIndex(differs);

@@ -75,7 +75,7 @@ export class StepLab extends LitElement implements StepLabElement {
   #loading = new AbortController();
   #loaded: Promise<void> | undefined;
   #connection = new AbortController();
-  #shown: RunState | undefined;
+  #shown: { state: RunState; isAtStart: boolean } | undefined;
 
   static override styles = labStyles;
 
@@ -338,7 +338,7 @@ export class StepLab extends LitElement implements StepLabElement {
   }
 
   async #open(player: Player, details: Details, anchor?: Element): Promise<void> {
-    await player.playback.stop();
+    await (["record", "frame", "batch"].includes(details.show) ? player.showStepResult() : player.playback.stop());
     const { DetailsView } = await loadChunk(import("./details.js"));
     const { run } = player;
     if (this.player !== player || run.replaying) return;
@@ -425,14 +425,15 @@ export class StepLab extends LitElement implements StepLabElement {
   protected override updated(): void {
     const { player } = this;
     if (!player || this.playground) return;
-    const [before, now] = [this.#shown, player.run.state];
+    const [before, now, { isAtStart }] = [this.#shown, player.run.state, player];
     this.#room.measure(now, now.shots ?? now.lesson);
-    this.#shown = now;
+    this.#shown = { state: now, isAtStart };
     const needsEngine = !player.run.session && (this.#room.split || !player.canDraw(player.view));
     if (needsEngine && this.#engine.isIdle) void this.#needEngine(player);
     // A measurement may have asked for another render.
     if (!this.isUpdatePending) this.#motion.update(this.renderRoot, player);
-    if (!before || !isSamePlace(before, now)) this.#emit(before ? "step-change" : "step-ready", this.#status(player));
+    if (before?.isAtStart !== isAtStart || !isSamePlace(before.state, now))
+      this.#emit(before ? "step-change" : "step-ready", this.#status(player));
   }
 
   #status(player: Player): LabStatus {
@@ -450,8 +451,8 @@ export class StepLab extends LitElement implements StepLabElement {
     };
   }
 
-  #link({ run, chosenView }: Player): string {
-    return linkParameters(this.#name, run, { view: chosenView });
+  #link({ run, chosenView, isAtStart }: Player): string {
+    return linkParameters(this.#name, run, { view: chosenView, ...(isAtStart && { step: "0" }) });
   }
 
   #emit(type: string, detail: object): void {

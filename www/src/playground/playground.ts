@@ -23,7 +23,7 @@ import { clockBar, toolbar } from "./bars.js";
 import { Blocks, type BlockListener, type BlockRun } from "./blocks.js";
 import { CHALLENGE_PREFIX, ChallengeBanner, challengeStyles } from "./challenge.js";
 import type { PlaygroundCommand } from "./commands.js";
-import { ControllerWait } from "./controller-wait.js";
+import { controllerWait } from "./controller-wait.js";
 import { freeName } from "./forms.js";
 import { historyPanel } from "./history.js";
 import { JavaPrograms } from "./java-programs.js";
@@ -63,7 +63,6 @@ export class StepPlayground extends Viewer<LiveRun> {
   readonly #engine = new EngineStatus(this);
   #challenge = new ChallengeBanner();
   #blocks = new Blocks();
-  #controllerWait = new ControllerWait();
   /** Offered back until the journal changes in another way than by Undo. */
   #undone: UndoneWork | undefined;
   #loading = new AbortController();
@@ -211,7 +210,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     [this.failure, this.shownTopic, this.drawer] = ["", "", new Drawer({ mayTileFollowers: true })];
     this.#blocks.end();
     [this.#challenge, this.#blocks] = [new ChallengeBanner(), new Blocks()];
-    [this.#controllerWait, this.#undone] = [new ControllerWait(), undefined];
+    this.#undone = undefined;
     this.reportedErrors = run.journal.filter(({ error }) => error).length;
     const skipped = [...scenario.unread, ...run.unapplied];
     this.notice =
@@ -421,7 +420,7 @@ export class StepPlayground extends Viewer<LiveRun> {
           ? caption(run.marks, timeline, language)
           : text.hint,
       panels: { labels, own: { editor, java, history: () => historyPanel(run, text.historyHint, language) } },
-      clock: html`${this.#undone?.render(run, language)} ${this.#controllerWait.render(run, scene, language)}
+      clock: html`${this.#undone?.render(run, language)} ${controllerWait(run, scene, language)}
       ${clockBar(run, language)}`,
       popover: (shown) =>
         "menu" in shown

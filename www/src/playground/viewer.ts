@@ -309,7 +309,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const { nodes, clients, topics } = run.controls;
     const realClients = run.state.timeline.lanes.filter(({ real }) => real);
     const counts = [nodes, clients, realClients].map(({ length }) => length);
-    this.#room.measure([...counts, this.shownTopic, ...topics.map((t) => t.partitions)].join());
+    this.#room.measure([...counts, this.shownTopic, ...topics.map((t) => t.partitions)].join(), this.drawer);
     this.#motion.follow(this.renderRoot, this.#continuous && run.speed <= 1 && !this.#rate.isHigh);
   }
 }

@@ -45,6 +45,8 @@ async function setState(lab: StepLab, link: StepLink): Promise<void> {
   if (view && !player.tabs.includes(view)) throw new Error(labText.errors.view(view, player.tabs.join(", ")));
   await player.playback.stop();
   if (knobs) await setKnobs(lab, player, { ...parseKnobs(lab.knobs, labText), ...knobs }, text);
+  // A knob starts a replay, and the names are those at a step's end.
+  if (names.length > 0) await player.showStepResult();
   const { stepCount } = player.run.state.lesson;
   if (typeof step === "number" && step >= Math.max(1, stepCount)) throw new Error(text.noStep(step + 1, stepCount));
   if (step !== undefined) await lab.handle({ do: "step", step: step === "last" ? Math.max(0, stepCount - 1) : step });

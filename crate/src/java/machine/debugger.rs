@@ -106,6 +106,7 @@ impl Machine {
 }
 
 impl Inspector<'_> {
+    /// The locals, newest first, and then the fields.
     fn variables(&mut self, thread: &Thread) -> Option<Vec<Variable>> {
         let Machine { code, heap, statics, .. } = self.machine;
         let (frame, function) = thread.visible_frame(code)?;
@@ -115,7 +116,6 @@ impl Inspector<'_> {
             next = if let Address::Local { previous, .. } = local.address { previous } else { None };
             declared.push(local);
         }
-        declared.reverse();
         let locals = declared.len();
         declared.extend(&code.classes.get(origin.class as usize)?.variables);
         let local = |slot: u16| thread.stack.get(frame.base as usize + usize::from(slot)).copied();

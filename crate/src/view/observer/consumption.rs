@@ -1,5 +1,7 @@
 //! What a consumer's application has processed, processed again, skipped or missed, and where it reads next.
 
+use std::ops::Range;
+
 use super::Observer;
 use super::history::{Missed, Processed, Received, handles_records};
 use crate::experiment::ClientKind;
@@ -60,20 +62,34 @@ impl<'a> Observer<'a> {
         if passed.is_empty() {
             return Vec::new();
         }
-        let group = |client| self.config(client).remove("group.id");
-        let is_reader = |other: &usize| *other == client || group(client).is_some_and(|id| group(*other) == Some(id));
-        let readers: Vec<_> = (0..self.history.clients.len()).filter(is_reader).collect();
+        let group_of = |client| self.config(client).remove("group.id");
+        let group = group_of(client);
+        let clients = self.history.clients.iter().enumerate();
+        let readers: Vec<_> =
+            clients.filter(|(other, _)| *other == client || (group.is_some() && group_of(*other) == group)).collect();
         let unread = |missed: &Missed| {
-            let has_received = |offset| {
-                readers
-                    .iter()
-                    .any(|reader| self.history.clients[*reader].records.has_received(&missed.partition, offset))
-            };
-            // A position is at or before the first offset that was never received.
-            let first = missed.offsets.clone().find(|offset| !has_received(*offset))?;
-            Some(Missed { offsets: first..missed.offsets.end, ..missed.clone() })
+            // What lies between received offsets are markers and compacted records.
+            let Missed { partition, offsets, .. } = missed;
+            let last = readers.iter().filter_map(|(_, reader)| reader.records.last_received(partition, offsets)).max();
+            let offsets = last.map_or(offsets.start, |last| last + 1)..offsets.end;
+            (!offsets.is_empty()).then(|| Missed { offsets, ..missed.clone() })
         };
         passed.iter().filter_map(unread).collect()
+    }
+
+    /// What any of these clients has missed, as disjoint ascending ranges.
+    pub fn missed_offsets(&self, clients: &[usize]) -> BTreeMap<TopicPartition, Vec<Range<i64>>> {
+        let mut missed: Vec<_> = clients.iter().flat_map(|client| self.missed(*client)).collect();
+        missed.sort_by_key(|missed| missed.offsets.start);
+        let mut merged: BTreeMap<TopicPartition, Vec<Range<i64>>> = BTreeMap::new();
+        for Missed { partition, offsets, .. } in missed {
+            let ranges = merged.entry(partition).or_default();
+            match ranges.last_mut().filter(|last| offsets.start <= last.end) {
+                Some(last) => last.end = last.end.max(offsets.end),
+                None => ranges.push(offsets),
+            }
+        }
+        merged
     }
 
     /// In the order of processing, with skipped records where they would have been. `None` without `handle`.

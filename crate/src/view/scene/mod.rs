@@ -209,7 +209,7 @@ impl Observer<'_> {
             processed: consumed.len() - skipped + older(|older| older.processed),
             skipped,
             repeated: repeated.count() + older(|older| older.repeated),
-            missed: drawn.iter().flat_map(|client| self.missed(*client)).map(|missed| missed.offsets.count()).sum(),
+            missed: self.missed_offsets(drawn).into_values().flatten().map(Iterator::count).sum(),
             lag: offsets.filter_map(|offset| offset.lag).reduce(i64::saturating_add),
         }
     }

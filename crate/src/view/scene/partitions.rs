@@ -55,10 +55,21 @@ impl Partitions<'_, '_> {
             }
         }
         let drawn = names.iter().enumerate().filter(|(_, name)| is_drawn(&name.topic));
-        drawn.filter_map(|(index, name)| self.one(index, name, positions.remove(name).unwrap_or_default())).collect()
+        let missed = self.observer.missed_offsets(self.clients);
+        let one = |(index, name)| {
+            let missed = missed.get(name).map_or(&[][..], Vec::as_slice);
+            self.one(index, name, positions.remove(name).unwrap_or_default(), missed)
+        };
+        drawn.filter_map(one).collect()
     }
 
-    fn one(&self, index: usize, name: &TopicPartition, positions: Vec<PositionView>) -> Option<PartitionView> {
+    fn one(
+        &self,
+        index: usize,
+        name: &TopicPartition,
+        positions: Vec<PositionView>,
+        missed: &[Range<i64>],
+    ) -> Option<PartitionView> {
         let Partitions { observer, options, .. } = *self;
         let (logs, history) = (observer.logs(), observer.history.partitions.get(name)?);
         let log = logs.partitions.get(name)?;
@@ -87,8 +98,6 @@ impl Partitions<'_, '_> {
             let marks = entries.iter().filter(|entry| entry.mark != Some(RecordMark::Compacted));
             interest.add_marks(marks.map(|entry| (entry.offset, entry.mark)));
         }
-        let missed = self.clients.iter().flat_map(|client| observer.missed(*client));
-        let missed: Vec<_> = missed.filter(|missed| missed.partition == *name).map(|missed| missed.offsets).collect();
         interest.runs.extend(missed.iter().map(|offsets| (offsets.clone(), RecordMark::Missed)));
         let starts = log.replicas.iter().map(|replica| replica.start);
         let start = starts.chain(missed.iter().map(|offsets| offsets.start)).min()?;
@@ -101,7 +110,7 @@ impl Partitions<'_, '_> {
         let mut replicas: Vec<_> =
             replicas.map(|(log, entries)| replica(name, log, entries, &columns, &mut decoded)).collect();
         if let Some(reference) = replicas.iter_mut().find(|replica| replica.node == log.reference().node) {
-            self.mark_missed(name, reference, &columns, &missed);
+            self.mark_missed(name, reference, &columns, missed);
         }
         let leadership = log.metadata.leadership.clone();
         let (adding, removing) = (log.metadata.adding.clone(), log.metadata.removing.clone());

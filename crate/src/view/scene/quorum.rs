@@ -16,8 +16,7 @@ const TAIL_OFFSETS: i64 = 6;
 pub(crate) struct VoterView {
     pub node: i32,
     pub role: VoterRole,
-    pub epoch: i32,
-    /// Whom it has voted for in this epoch.
+    /// Whom it has voted for in its current epoch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub voted_for: Option<i32>,
     /// In its own election: the votes or pre-votes that it has, including its own.
@@ -38,7 +37,6 @@ pub(super) fn voters(lab: &Lab) -> Vec<VoterView> {
         Some(VoterView {
             node,
             role: state.role,
-            epoch: state.epoch,
             voted_for: state.voted_for,
             votes: state.votes,
             first_offset,

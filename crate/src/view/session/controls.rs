@@ -39,6 +39,9 @@ pub struct Controls {
     pub topics: Vec<TopicSummary>,
     /// Whether each program has ended or reached its endless loop.
     programs_ended: bool,
+    /// The reader's last admin request that has no answer yet.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pending_request: Option<UserAction>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -110,6 +113,10 @@ impl Session {
             clients: clients.filter_map(|(index, client)| client_controls(lab, index, client)).collect(),
             topics: lab.topics(),
             programs_ended: lab.programs().ended(),
+            pending_request: lab.programs().pending_admin_action().and_then(|number| {
+                let actions = self.actions().into_iter().map(|entry| entry.action);
+                actions.filter(|action| matches!(action, UserAction::Control(_))).nth(number)
+            }),
         })
     }
 

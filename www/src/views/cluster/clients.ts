@@ -10,7 +10,7 @@ import { cardAction, cardHeader, cutPill, isCutFromAll, memberTone, pill, status
 import type { Picture } from "./cluster-view.js";
 import { keyClass } from "./keys.js";
 import { lagChart } from "./lag-chart.js";
-import { consumes, identity, partitionNames, recordLabel, shortLabel } from "./labels.js";
+import { LIST_NAMES, consumes, identity, partitionNames, recordLabel, shortLabel } from "./labels.js";
 import { shares } from "./load-shares.js";
 import { Hop } from "./motion.js";
 import { shape } from "./shapes.js";
@@ -28,9 +28,8 @@ const CLIENTS_WITH_RECORDS_MAX = 3;
 
 /** The lists on a client's card. One of them is shown even while it is empty, so that the card says what it is for. */
 export function listsOf(client: ClientView): [ListName, RecordList][] {
-  const names: ListName[] = ["buffered", "inFlight", "acknowledged", "failed", "received", "processed"];
   const main = consumes(client.role) ? (client.processed ? "processed" : "received") : "acknowledged";
-  return names.flatMap((name) => {
+  return LIST_NAMES.flatMap((name) => {
     const list = client[name];
     if (!list) return [];
     const repeatsProcessed = name === "received" && lastOf(list) === lastOf(client.processed);

@@ -6,6 +6,9 @@ import { distinguishingField, type Field } from "./json-label.js";
 /** A longer label loses its middle, because labels usually differ at the end. */
 const LABEL_COLUMNS_MAX = 11;
 
+/** A client's lists of records. */
+export const LIST_NAMES = ["buffered", "inFlight", "acknowledged", "failed", "received", "processed"] as const;
+
 export function partitionName({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`;
 }
@@ -22,14 +25,7 @@ export const consumes = (role: ClientRole): boolean => role === "consumer" || ro
 
 /** Those in the clients' lists, and then those in the logs. */
 export function recordsOf({ clients, partitions }: Scene): RecordView[] {
-  const lists = clients.flatMap((of) => [
-    of.buffered,
-    of.inFlight,
-    of.acknowledged,
-    of.failed,
-    of.received,
-    of.processed,
-  ]);
+  const lists = clients.flatMap((client) => LIST_NAMES.map((name) => client[name]));
   return [
     ...lists.flatMap((list) => list?.items ?? []).flatMap((item) => ("record" in item ? item.record : [])),
     ...partitions.flatMap(({ replicas }) => replicas.flatMap(({ cells }) => cells.flatMap((cell) => cell ?? []))),

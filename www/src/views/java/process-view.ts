@@ -13,9 +13,6 @@ import { shared } from "../../theme.js";
 import { ListingScroll, listing, listingStyles } from "../code/listing.js";
 import { waitText } from "./waits.js";
 
-/** What a fragment can use without declaring it, as in `experiment/java/customs.rs`. */
-const CUSTOMARY_NAMES = new Set(["props", "producer", "consumer", "log", "logger", "running"]);
-
 export interface Breakpoints {
   has(at: Location): boolean;
   toggle(at: Location): void;
@@ -191,14 +188,11 @@ export class StepJava extends LitElement {
     return breakpoints !== undefined && !process.files.some(hasBreakpoint);
   }
 
-  /** The newest first and the customary names last, since the last ones may be out of view. */
   #variables(): unknown {
     const [text, thread] = [javaMessages[this.language], this.#thread];
     if (!thread?.variables.length) return this.#needsBreakpointHint ? html`<p>${text.breakpointHint}</p>` : nothing;
-    const rank = (name: string): number => Number(CUSTOMARY_NAMES.has(name));
-    const variables = thread.variables.toReversed().sort((one, other) => rank(one.name) - rank(other.name));
     return html`<table aria-label=${text.variables(thread.name)}>
-      ${variables.map(
+      ${thread.variables.map(
         ({ name, value }) =>
           html`<tr>
             <th scope="row">${name}</th>

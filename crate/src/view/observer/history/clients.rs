@@ -142,8 +142,8 @@ impl Received {
 }
 
 impl ClientRecords {
-    pub fn has_received(&self, partition: &TopicPartition, offset: i64) -> bool {
-        self.received_offsets.values().filter_map(|offsets| offsets.get(partition)).any(|of| of.contains(offset))
+    pub fn last_received(&self, partition: &TopicPartition, among: &Range<i64>) -> Option<i64> {
+        self.received_offsets.values().filter_map(|offsets| offsets.get(partition)?.last(among.clone())).max()
     }
 
     /// Replaces all but the newest received records with counts, and returns them.
@@ -175,7 +175,9 @@ impl ClientHistory {
     pub(super) fn receive(&mut self, record: &ConsumerRecord) {
         let ConsumerRecord { partition, offset, leader_epoch, .. } = record;
         self.error = None;
-        self.positions.insert(partition.clone(), offset.saturating_add(1));
+        // The fetch may have moved it further, past markers or compacted offsets.
+        let position = self.positions.entry(partition.clone()).or_default();
+        *position = offset.saturating_add(1).max(*position);
         let offsets = self.records.received_offsets.entry(*leader_epoch).or_default();
         self.records.received.push(Received {
             is_repeated: !offsets.entry(partition.clone()).or_default().insert(*offset),

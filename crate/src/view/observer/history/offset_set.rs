@@ -40,12 +40,20 @@ impl OffsetSet {
 
     /// How many of its offsets are in `range`.
     pub fn count(&self, range: Range<i64>) -> usize {
+        self.words(range).map(|(_, word)| word.count_ones() as usize).sum()
+    }
+
+    /// Its highest offset in `range`.
+    pub fn last(&self, range: Range<i64>) -> Option<i64> {
+        self.words(range).filter_map(|(first, word)| Some(first + i64::from(word.checked_ilog2()?))).last()
+    }
+
+    /// Words with their first offset, ascending, and without the bits outside `range`.
+    fn words(&self, Range { start, end }: Range<i64>) -> impl Iterator<Item = (i64, u64)> {
         let below = |end: i64, first: i64| ((1_u128 << end.saturating_sub(first).clamp(0, 64)) - 1) as u64;
-        let blocks = self.0.iter().filter(|(first, _)| *first < range.end && range.start < first + BLOCK_OFFSETS);
+        let blocks = self.0.iter().filter(move |(first, _)| *first < end && start < first + BLOCK_OFFSETS);
         let words =
             blocks.flat_map(|(first, block)| (0..).zip(block.iter()).map(move |(at, word)| (first + 64 * at, word)));
-        words
-            .map(|(first, word)| (word & below(range.end, first) & !below(range.start, first)).count_ones() as usize)
-            .sum()
+        words.map(move |(first, word)| (first, word & below(end, first) & !below(start, first)))
     }
 }
