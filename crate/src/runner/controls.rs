@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::direct::{Completion, DirectControl};
 use super::process::Process;
+use super::stream::US_PER_SECOND;
 use super::{Order, Programs, client_name};
 use crate::experiment::{ClientCommand, Experiment, Stream, Topic, TransactionControl};
 use crate::message::Message;
@@ -57,7 +58,13 @@ impl Programs {
 
     /// The reader's stream, or the program's.
     pub(crate) fn stream_of(&self, client: usize) -> Option<Stream> {
-        self.direct(client)?.stream().cloned().or_else(|| self.outline(client).stream)
+        self.direct(client)?.stream().cloned().or_else(|| Some(self.outline(client).stream?.0))
+    }
+
+    /// Of the program's stream, if no whole number of records a second describes it.
+    pub(crate) fn uneven_stream_interval(&self, client: usize) -> Option<Duration> {
+        let (_, every) = self.outline(client).stream?;
+        (!US_PER_SECOND.is_multiple_of(every.0.max(1))).then_some(every)
     }
 
     /// The reader's, or else the program's. `None` if the client's program handles no records.

@@ -80,5 +80,5 @@ pub(super) struct Outline<'a> {
     /// For each record. `None` if it handles none.
     pub processing_time: Option<Duration>,
     /// `Some` while it does nothing but send at a steady rate.
-    pub stream: Option<Stream>,
+    pub stream: Option<(Stream, Duration)>,
 }

@@ -84,8 +84,9 @@ export function clientControls({ name }: ClientView, controls: Controls, languag
   const text = playgroundMessages[language];
   const client = controls.clients.find((candidate) => candidate.name === name);
   if (!client) return nothing;
-  const { stream, processingMs, transactionCommands, acknowledgement } = client;
-  return html`${stream ? html`<p class="note">${text.streaming(stream.perSecond)}</p>` : nothing}
+  const { stream, streamIntervalMs, processingMs, transactionCommands, acknowledgement } = client;
+  const rate = streamIntervalMs ? text.streamingEvery(streamIntervalMs) : stream && text.streaming(stream.perSecond);
+  return html`${rate ? html`<p class="note">${rate}</p>` : nothing}
   ${processingMs ? html`<p class="note">${text.perRecord(processingMs)}</p>` : nothing}
   ${acknowledgement === "release" || acknowledgement === "reject" ? html`<p class="note mono">${acknowledgement.toUpperCase()}</p>` : nothing}
   ${quickSend(client, controls, text)}

@@ -24,7 +24,7 @@ use super::process::Overrides;
 use super::program::{Outline, Position, Program};
 use super::stream::US_PER_SECOND;
 use crate::experiment::{Experiment, Stream};
-use crate::node::{CallId, Instant, Reply, SeekTo, TopicPartition};
+use crate::node::{CallId, Duration, Instant, Reply, SeekTo, TopicPartition};
 use crate::script::program::{Program as Source, StatementKind};
 
 /// A client's script, before its first line.
@@ -95,8 +95,8 @@ impl Script {
         &experiment.programs[self.index]
     }
 
-    /// The `repeat forever` that it is in, if its body is one send.
-    fn stream(&self, source: &Source) -> Option<Stream> {
+    /// The `repeat forever` that it is in, if its body is one send, and its interval.
+    fn stream(&self, source: &Source) -> Option<(Stream, Duration)> {
         let head = self.scope.cursor.endless_head()?;
         let steps = source.steps.get(head..head + 3)?;
         let (StatementKind::RepeatUntil { every, .. }, StatementKind::Send(send), StatementKind::End { .. }) =
@@ -104,11 +104,12 @@ impl Script {
         else {
             return None;
         };
-        Some(Stream {
+        let stream = Stream {
             topic: send.topic.clone(),
             per_second: US_PER_SECOND.div_ceil(every.0.max(1)) as u32,
             keys: send.key.as_ref().map_or(0, |key| key.text.modulus().and_then(|n| n.try_into().ok()).unwrap_or(1)),
-        })
+        };
+        Some((stream, *every))
     }
 }
 

@@ -38,7 +38,7 @@ pub enum ShareObservation {
     StartOffset,
 }
 
-/// A count over all clients. It includes the reader's sends and those of `repeat forever`, which measures leave out.
+/// A count over all clients, or over those of one group. It includes the reader's sends and those of `repeat forever`, which measures leave out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum TotalObservation {
@@ -253,8 +253,10 @@ const SIGNATURES: &[Signature] = {
         ("total_failed", O::Total(TotalObservation::Failed), &[], Number),
         ("total_lost_with_acks_all", O::Total(TotalObservation::LostWithAcksAll), &[], Number),
         ("total_processed", O::Total(TotalObservation::Processed), &[], Number),
+        ("total_processed", O::Total(TotalObservation::Processed), &[Name], Number),
         ("total_missed", O::Total(TotalObservation::Missed), &[], Number),
         ("total_repeated", O::Total(TotalObservation::Repeated), &[], Number),
+        ("total_repeated", O::Total(TotalObservation::Repeated), &[Name], Number),
         ("setting", O::Setting, &[Client, Name], Text),
         ("row_values", O::RowValues, &[Table], Texts),
         ("events", O::Events, &[MarkKind], Number),

@@ -111,7 +111,8 @@ impl Context for Observer<'_> {
             (Observation::Setting, [_, Name(key)]) => {
                 Some(Value::Text(self.config(self.client(party?)?).remove(key).unwrap_or_default()))
             }
-            (Observation::Total(wanted), _) => self.total(wanted),
+            (Observation::Total(wanted), [Name(group)]) => self.total(wanted, Some(group)),
+            (Observation::Total(wanted), _) => self.total(wanted, None),
             (Observation::Client(wanted), _) => self.client_value(wanted, self.client(party?)?, partition),
             (Observation::Sends(wanted), []) => self.sends_value(wanted, &[]),
             (Observation::Sends(wanted), [Argument::Value(ids)]) => match ids.evaluate(self)? {
@@ -135,8 +136,9 @@ impl Observer<'_> {
         clients.iter().position(|client| matches!(party, Party::Client(name) if *name == client.name))
     }
 
-    fn total(&self, wanted: TotalObservation) -> Option<Value> {
-        let clients: Vec<usize> = (0..self.history.clients.len()).collect();
+    fn total(&self, wanted: TotalObservation, group: Option<&String>) -> Option<Value> {
+        let is_counted = |client: &usize| group.is_none() || self.config(*client).get("group.id") == group;
+        let clients: Vec<usize> = (0..self.history.clients.len()).filter(is_counted).collect();
         let totals = self.totals(&clients);
         number(match wanted {
             TotalObservation::Sent => totals.sent,

@@ -72,6 +72,9 @@ pub struct ClientControls {
     pub transaction_commands: Vec<TransactionControl>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stream: Option<Stream>,
+    /// Present if the stream's rate is rounded.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    stream_interval_ms: Option<u64>,
     /// Absent if its program processes no records.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub processing_ms: Option<u64>,
@@ -160,6 +163,7 @@ fn client_controls(lab: &Lab, index: usize, client: &Client) -> Option<ClientCon
         can_send: lab.check_can_send(index).is_ok(),
         transaction_commands: transaction_commands.filter(|one| lab.check_transaction(index, *one).is_ok()).collect(),
         stream: programs.stream_of(index),
+        stream_interval_ms: programs.uneven_stream_interval(index).map(|interval| interval.as_ms()),
         acknowledgement: lab.acknowledgement_of(&client.name),
         processing_ms: programs.processing_time(index).map(|time| time.as_ms()),
         java_program: programs.is_started_by_program(index).then(|| programs.declared_name(index).clone()),
