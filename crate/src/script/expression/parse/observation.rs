@@ -17,14 +17,19 @@ impl Parser<'_, '_> {
     /// Reads arguments up to the closing bracket. Their number selects the signature.
     pub(super) fn observed(&mut self, function: &str) -> Result<Typed, ParseError> {
         let mut arguments = Vec::new();
-        for (_, observation, parameters, result) in signatures().filter(|(name, ..)| *name == function) {
+        let mut named = signatures().filter(|(name, ..)| *name == function).peekable();
+        while let Some((_, observation, parameters, result)) = named.next() {
             for parameter in parameters.iter().skip(arguments.len()) {
                 if !arguments.is_empty() {
                     self.close(",")?;
                 }
                 arguments.push(self.argument(function, *parameter)?);
             }
-            if !self.cursor.clone().take(",") {
+            let has_more = match arguments.is_empty() && named.peek().is_some() {
+                true => !self.cursor.clone().take(")"),
+                false => self.cursor.clone().take(","),
+            };
+            if !has_more {
                 return Ok((Expr::Observed(observation, arguments), result));
             }
         }
