@@ -38,13 +38,15 @@ test("the link to the scene before the first step opens that scene", async ({ la
 
 test("on a phone, a lesson ends with its cure and then with what the page offers", async ({ lab, page, host }) => {
   await page.setViewportSize(PHONE);
-  await host.open(`<step-lab experiment="${LESSON}" step="last"><a slot="next" href="on.html">Go on</a></step-lab>`);
+  await host.open(`<style>a { background: none }</style>
+    <step-lab experiment="${LESSON}" step="last"><a slot="next" href="on.html">Go on</a></step-lab>`);
   const link = page.getByRole("link", { name: "Go on" });
   await expect(lab.button("Try “acks=all”")).toBeInViewport({ ratio: 1 });
   await expect(link).toBeHidden();
   await lab.button("Try “acks=all”").click();
   await expect(lab.comparison).toContainText("lost 3 → 0");
   await expect(link).toBeInViewport({ ratio: 1 });
+  await expect(link).not.toHaveCSS("background-color", "rgba(0, 0, 0, 0)");
 });
 
 test("the first lesson shows its other controls at its last step", async ({ lab }) => {

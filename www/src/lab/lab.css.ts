@@ -393,10 +393,11 @@ export const frameStyles = css`
     overflow: hidden;
     text-overflow: ellipsis;
   }
+  /* Any rule of the host page would otherwise win. */
   ::slotted([slot="next"]) {
-    padding: 0 12px;
-    border-radius: 7px;
-    background: var(--_accent);
+    padding: 0 12px !important;
+    border-radius: 7px !important;
+    background: var(--_accent) !important;
     color: var(--_on-accent) !important;
     font-weight: 600;
     line-height: 32px;

@@ -74,12 +74,14 @@ export class Playback {
     this.#phases = phase ? [phase] : [];
   }
 
-  /** Plays the steps from `first` to `last`. */
-  replay(first: number, last: number): void {
+  /** Plays the steps from `first` to `last`. `isNew` says whose text the reader has not seen. */
+  replay(first: number, last: number, isNew?: (step: number) => boolean): void {
     void this.#play(async (signal) => {
       this.#replayEnd = last;
       await this.#enter(first, signal);
-      await this.#continue(first, last, signal, () => READING_MS.inReplay);
+      await this.#continue(first, last, signal, (step) =>
+        isNew?.(step) ? this.#readingMs(step) : READING_MS.inReplay,
+      );
     });
   }
 
@@ -90,11 +92,13 @@ export class Playback {
       const hasEnded = !this.phase && current === lesson.stepCount - 1;
       if (hasEnded) await this.#enter(0, signal);
       else if (!this.phase) this.#begin();
-      await this.#continue(hasEnded ? 0 : current, lesson.stepCount - 1, signal, (step) => {
-        const { text, question } = this.#played.run.state.timeline.steps[step] ?? {};
-        return READING_MS.base + ((text?.en.length ?? 0) + (question?.text.en.length ?? 0)) * READING_MS.perCharacter;
-      });
+      await this.#continue(hasEnded ? 0 : current, lesson.stepCount - 1, signal, (step) => this.#readingMs(step));
     });
+  }
+
+  #readingMs(step: number): number {
+    const { text, question } = this.#played.run.state.timeline.steps[step] ?? {};
+    return READING_MS.base + ((text?.en.length ?? 0) + (question?.text.en.length ?? 0)) * READING_MS.perCharacter;
   }
 
   /** `first` has been entered. */

@@ -255,10 +255,11 @@ export class Player {
   #replayDifference(previous: StepView[]): void {
     const { step, timeline } = this.run.state;
     if (step === undefined || this.run.replaying || this.isAtStart || !this.#animatedView()) return;
-    const differs = ({ text, us }: StepView, index: number): boolean =>
-      text.en !== previous[index]?.text.en || Math.abs(us - previous[index].us) > SAME_STEP_US;
+    const isNew = (index: number): boolean => timeline.steps[index]?.text.en !== previous[index]?.text.en;
+    const differs = ({ us }: StepView, index: number): boolean =>
+      isNew(index) || Math.abs(us - (previous[index]?.us ?? 0)) > SAME_STEP_US;
     const first = timeline.steps.findIndex(differs);
-    this.playback.replay(first < 0 ? step : Math.min(first, step), step);
+    this.playback.replay(first < 0 ? step : Math.min(first, step), step, isNew);
   }
 
   async #goToStep(step: number): Promise<void> {

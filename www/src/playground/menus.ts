@@ -87,7 +87,7 @@ export function clientControls({ name }: ClientView, controls: Controls, languag
   const { stream, streamIntervalMs, processingMs, transactionCommands, acknowledgement } = client;
   const rate = streamIntervalMs ? text.streamingEvery(streamIntervalMs) : stream && text.streaming(stream.perSecond);
   return html`${rate ? html`<p class="note">${rate}</p>` : nothing}
-  ${processingMs ? html`<p class="note">${text.perRecord(processingMs)}</p>` : nothing}
+  ${processingMs !== undefined && controls.clients.some((other) => other.processingMs) ? html`<p class="note">${text.perRecord(processingMs)}</p>` : nothing}
   ${acknowledgement === "release" || acknowledgement === "reject" ? html`<p class="note mono">${acknowledgement.toUpperCase()}</p>` : nothing}
   ${quickSend(client, controls, text)}
   ${

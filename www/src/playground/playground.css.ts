@@ -102,10 +102,9 @@ export const playgroundStyles = css`
   .notice {
     max-height: 90px;
     overflow: auto;
-    white-space: pre-line;
   }
-  .remark {
-    white-space: normal;
+  .notice span {
+    white-space: pre-line;
   }
   .remark button {
     margin-left: 8px;

@@ -418,7 +418,9 @@ export class StepPlayground extends Viewer<LiveRun> {
         ? text.challenge.solved
         : run.journal.length > 0
           ? caption(run.marks, timeline, language)
-          : text.hint,
+          : run.session.challenge()
+            ? ""
+            : text.hint,
       panels: { labels, own: { editor, java, history: () => historyPanel(run, text.historyHint, language) } },
       clock: html`${this.#undone?.render(run, language)} ${controllerWait(run, scene, language)}
       ${clockBar(run, language)}`,

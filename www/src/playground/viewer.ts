@@ -291,7 +291,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
       ${
         notice
           ? html`<p class="notice" role="alert">
-              ${notice} <button class="link" @click=${requests({ do: "dismiss" })}>${lab.close}</button>
+              <span>${notice}</span> <button class="link" @click=${requests({ do: "dismiss" })}>${lab.close}</button>
             </p>`
           : nothing
       }

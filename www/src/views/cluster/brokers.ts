@@ -194,7 +194,7 @@ function namedLog(
   const owners = readersOf(partition, scene);
   const owner = partition.replicas.length === 1 ? owners[0] : undefined;
   let note = role ? text.roles[role] : owner && `→ ${owners.map((member) => picture.labelOf(member.name)).join(", ")}`;
-  let tone = role ? ROLE_TONES[role] : owner && memberTone(owner, scene);
+  let tone = role ? ROLE_TONES[role] : owner && owners.length === 1 ? memberTone(owner, scene) : undefined;
   if (!role && pausedAt(partition, scene) !== undefined) [note, tone] = [text.noReader, "bad"];
   // Where no record is sent, the assignment is all there is to see.
   const isTinted =

@@ -201,11 +201,13 @@ function threads(client: ClientView, picture: Picture): TemplateResult[] {
   );
 }
 
-export function isOnlyCounted(client: ClientView, list: RecordList, { scene }: Picture): boolean {
+export function isOnlyCounted(client: ClientView, list: RecordList, { scene, live }: Picture): boolean {
   const side = scene.clients.filter(({ role }) => consumes(role) === consumes(client.role));
   // A console tool lists none of its records.
   if (list.total > 0 && list.items.length === 0) return true;
-  return side.length > CLIENTS_WITH_RECORDS_MAX && !marksOf(list).some(Boolean);
+  // In the playground, the cards' controls take the room of a second list.
+  const isSecond = live !== undefined && list === client.received && client.processed !== undefined;
+  return (side.length > CLIENTS_WITH_RECORDS_MAX || isSecond) && !marksOf(list).some(Boolean);
 }
 
 const marksOf = ({ items }: RecordList): RecordView["mark"][] =>
