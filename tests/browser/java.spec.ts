@@ -141,9 +141,9 @@ while (running) {
     "record",
     "records",
     "order",
-    "running",
-    "consumer",
     "producer",
+    "consumer",
+    "running",
   ]);
 });
 

@@ -38,8 +38,8 @@ test("the link to the scene before the first step opens that scene", async ({ la
 
 test("on a phone, a lesson ends with its cure and then with what the page offers", async ({ lab, page, host }) => {
   await page.setViewportSize(PHONE);
-  await host.open(`<style>a { background: none }</style>
-    <step-lab experiment="${LESSON}" step="last"><a slot="next" href="on.html">Go on</a></step-lab>`);
+  await host.open(`<step-lab experiment="${LESSON}" step="last"><a slot="next" href="on.html">Go on</a></step-lab>`);
+  await page.locator("[slot=next]").evaluate(({ style }: HTMLElement) => (style.background = "none"));
   const link = page.getByRole("link", { name: "Go on" });
   await expect(lab.button("Try “acks=all”")).toBeInViewport({ ratio: 1 });
   await expect(link).toBeHidden();

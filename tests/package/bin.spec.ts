@@ -298,7 +298,7 @@ test("the site's single file has the lessons and the playground, offline", async
   writeFileSync(file, readFileSync(join(root, "www/dist/steplog.html")));
   await context.setOffline(true);
   await page.goto(`${pathToFileURL(file).href}?lang=en&experiment=hello`);
-  await page.locator('.catalog a[href$="experiment=acks-and-failover"]').click();
+  await page.locator('.catalog a[href$="experiment=acks-and-failover"]').first().click();
   await expectLessonRuns(page.locator('step-lab[experiment="acks-and-failover"]'));
   await page.locator("#playground").click();
   await expectPlaygroundRuns(page.locator('step-lab[mode="playground"]'));

@@ -72,6 +72,16 @@ pub struct Variant {
     pub presentation: Presentation,
 }
 
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Details(pub Vec<Detail>);
+
+impl Default for Details {
+    fn default() -> Details {
+        use Detail::{CommittedOffsets, Controls, Epochs, HighWatermarks, Isr, Positions, Program};
+        Details(vec![Positions, CommittedOffsets, HighWatermarks, Isr, Epochs, Program, Controls])
+    }
+}
+
 /// What the page shows of a run. None of it affects a run without actions.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -85,7 +95,7 @@ pub struct Presentation {
     pub(crate) labels: Vec<(String, Text)>,
     /// The topics that are drawn. Empty means all.
     pub topics: Vec<String>,
-    pub(crate) details: Vec<Detail>,
+    pub(crate) details: Details,
     pub counters: Vec<Counter>,
     pub bars: Vec<Bar>,
     pub steps: Vec<NarrationStep>,
@@ -382,18 +392,16 @@ impl Variant {
 impl Presentation {
     /// The presentation of a file that has no `[lesson]` section, counters, bars or steps.
     pub fn default_for(experiment: &Experiment) -> Presentation {
-        use Detail::{CommittedOffsets, Controls, Epochs, HighWatermarks, Isr, Positions, Program};
         let drawn = experiment.clients.iter().filter(|client| !only_measures(experiment, client));
         Presentation {
             clients: drawn.map(|client| client.name.clone()).collect(),
             topics: experiment.focus.topics.clone(),
-            details: vec![Positions, CommittedOffsets, HighWatermarks, Isr, Epochs, Program, Controls],
             ..Presentation::default()
         }
     }
 
     pub(crate) fn shows(&self, detail: Detail) -> bool {
-        self.details.contains(&detail)
+        self.details.0.contains(&detail)
     }
 
     pub(crate) fn label(&self, client: &str) -> Option<&Text> {

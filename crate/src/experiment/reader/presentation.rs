@@ -67,8 +67,8 @@ pub(super) fn read(
         presentation.topics = source.recover(reader.topics(&mut section)).flatten().unwrap_or(presentation.topics);
         let [shown, hidden] =
             ["show", "hide"].map(|key| section.given(key, |section, key| section.words(key, &DETAILS)));
-        presentation.details.extend(shown.into_iter().flatten());
-        presentation.details.retain(|detail| !hidden.iter().flatten().any(|hidden| hidden == detail));
+        presentation.details.0.extend(shown.into_iter().flatten());
+        presentation.details.0.retain(|detail| !hidden.iter().flatten().any(|hidden| hidden == detail));
         full_size =
             section.given("full_size", Section::text).map(|name| At { value: name.value.to_string(), byte: name.byte });
         section.finish();

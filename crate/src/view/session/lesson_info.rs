@@ -178,7 +178,7 @@ impl Session {
             knobs: knobs.collect(),
             view: presentation.view,
             cells: presentation.cells,
-            details: presentation.details.clone(),
+            details: presentation.details.0.clone(),
             step_count: if journal.is_scripted() { presentation.steps.len() } else { 0 },
             scripted: journal.is_scripted(),
             opening: (opening.at.0 > 0 || !opening.asks.is_empty()).then(|| OpeningInfo {
