@@ -115,7 +115,7 @@ test("every anomaly at every step of every experiment, with every knob value, ha
       if (steps > 0) assertMarksHaveTexts(session, name);
       session.free();
     }
-  assert.deepEqual([...marks].sort(), ["duplicate", "lost", "reordered", "skipped"]);
+  assert.deepEqual([...marks].sort(), ["duplicate", "lost", "missed", "reordered", "skipped"]);
 });
 
 function atEnd(name: string, knobs: Record<string, string> = {}): Explained[] {
