@@ -144,7 +144,7 @@ test("the playground shows its opening picture without the engine, where the liv
   await page.goto("/?experiment=playground", { waitUntil: "commit" });
   const brokers = page.locator(".brokers");
   await expect(brokers).toContainText(/Broker 1.*orders-0.*Broker 3/s);
-  await expect(page.getByRole("progressbar")).toBeVisible();
+  await expect(page.getByRole("progressbar", { name: "Loading the simulator" })).toBeVisible();
   const before = await brokers.boundingBox();
   release();
   await expect(button(page, "Play")).toBeVisible();
