@@ -9,18 +9,16 @@ public final class Pattern implements java.io.Serializable {
     public static final int CASE_INSENSITIVE = 2, DOTALL = 32;
     private static final String TERMINATORS = "\n\r\205\u2028\u2029";
     private static final String POSIX_CLASSES = " Lower Upper ASCII Alpha Digit Alnum Punct Blank Cntrl XDigit Space ";
-    /** Vm.find converts all of its text, so in a long one a match is first sought among this many characters. */
-    private static final int WINDOW = 256;
     private final String source;
     private final StringBuilder translated = new StringBuilder();
-    /** Matches each character that can be part of a match. */
-    private final StringJoiner alphabet = new StringJoiner("|", "(?:", ")");
     private final List<String> groupNames = new ArrayList<>(); // null for a group without a name
     private final boolean ignoresCase; // by its flags, whatever its source says
-    private boolean hasAnchor, hasBoundary, hasInnerDollar, endsInDollar;
+    private boolean hasBoundary, hasInnerDollar, endsInDollar;
     private int at, flags;
     /** The one text that it matches, if it is that simple. Most calls of `split` then need no Vm.find. */
     private String plain;
+    /** The last text that was found to be ASCII, where both engines have the same word boundaries. */
+    private String asciiText;
 
     private Pattern(String source, int flags) {
         this.source = source;
@@ -103,28 +101,27 @@ public final class Pattern implements java.io.Serializable {
             return empty;
         }
         if (skip("\\Q")) {
-            for (int c : until("\\E").codePoints().toArray()) addClass("[" + range(c, c) + "]");
+            for (int c : until("\\E").codePoints().toArray()) translated.append("[" + range(c, c) + "]");
             return at - begin == 4;
         }
         if (skip("$")) {
             if (at == source.length()) endsInDollar = true; else hasInnerDollar = true;
             translated.append(endsInDollar ? "" : "\\z");
-            return hasAnchor = true;
+            return true;
         }
         if (skip("^") || skip("\\A") || skip("\\z") || (skip("\\b") || skip("\\B")) && (hasBoundary = true)) {
             translated.append(source.substring(begin, at));
-            return hasAnchor = true;
+            return true;
         }
         require("*+?{".indexOf(source.charAt(at)) < 0);
-        if (skip(".")) addClass((flags & DOTALL) != 0 ? "(?s:.)" : "[^" + TERMINATORS + "]");
+        if (skip(".")) translated.append((flags & DOTALL) != 0 ? "(?s:.)" : "[^" + TERMINATORS + "]");
         else if (skip("[")) {
             String set = skip("^") ? "[^" : "[";
             do { require(!skip("[") && !skip("&&")); set += member(true); } while (!skip("]"));
-            addClass(set + "]");
-        } else addClass("[" + member(false) + "]");
+            translated.append(set + "]");
+        } else translated.append("[" + member(false) + "]");
         return false;
     }
-    private void addClass(String regex) { translated.append(regex); alphabet.add(regex); }
     /** A predefined class, a character or a range, as it is written between brackets. */
     private String member(boolean inSet) {
         if (source.startsWith("\\", at) && at + 1 < source.length() && "dDsSwW".indexOf(source.charAt(at + 1)) >= 0) {
@@ -170,23 +167,14 @@ public final class Pattern implements java.io.Serializable {
         // `$` also matches before a last line terminator. At the pattern's end it becomes a group that is cut off.
         boolean cut = endsInDollar && !whole, terminated = TERMINATORS.indexOf(last) >= 0;
         require(!terminated || !hasInnerDollar && (!cut || last == '\n' && !text.endsWith("\r\n")));
-        require(!hasBoundary || Vm.find("[^\\x00-\\x7f]", text, 0).length == 0);
+        require(!hasBoundary || text == asciiText || Vm.find("[^\\x00-\\x7f]", text, 0).length == 0);
+        if (hasBoundary) asciiText = text;
         require(from == 0 || text.codePointAt(from - 1) < 0x10000);
         String regex = (anchored ? "\\A(?:" : "(?:") + translated + (cut ? "(\n?)\\z)" : whole ? ")\\z" : ")");
-        int[] match = anchored || hasAnchor || text.length() < 16 * WINDOW ? null : searchWindow(regex, text, from);
-        if (match == null) match = Vm.find(regex, text, from);
+        int[] match = Vm.find(regex, text, from);
         require(match != null);
         if (cut && match.length > 0 && match[match.length - 2] >= 0) match[1] = match[match.length - 2];
         return match.length == 0 ? null : match;
-    }
-    /** Null unless a character outside the alphabet follows the match, so that no later text can change it. */
-    private int[] searchWindow(String regex, String text, int from) {
-        int end = Math.min(text.length(), from + WINDOW);
-        String window = text.substring(from, text.codePointAt(end - 1) < 0x10000 ? end : end + 1);
-        int[] match = Vm.find(regex, window, 0), tail = Vm.find(alphabet + "*\\z", window, 0);
-        if (match == null || tail == null || match.length == 0 || match[0] >= tail[0]) return null;
-        for (int i = 0; i < match.length; i++) if (match[i] >= 0) match[i] += from;
-        return match;
     }
 }
 

@@ -5,6 +5,7 @@ mod heap;
 mod host;
 mod interpreter;
 mod natives;
+mod search;
 mod text;
 
 use std::sync::Arc;
@@ -36,6 +37,8 @@ pub(crate) struct Machine {
     /// Parallel to the literals. Null until the first use.
     literals: Vec<Value>,
     interned: BTreeMap<Vec<u16>, Value>,
+    /// The last search for a regular expression.
+    search: Option<search::Search>,
     /// By class.
     initializations: Vec<Initialization>,
     /// The slot of a thread that has ended is used again.
@@ -163,6 +166,7 @@ impl Machine {
             interned: BTreeMap::new(),
             initializations: vec![Initialization::Pending; code.classes.len()],
             threads: Vec::new(),
+            search: None,
             pinned: None,
             rng: Rng::new(seed),
             busy_until_us: 0,
@@ -283,6 +287,8 @@ impl Machine {
     fn collect_garbage(&mut self, running: &Thread) -> Outcome<()> {
         let of_threads =
             self.threads.iter().chain([running]).flat_map(|thread| thread.stack.iter().chain(&thread.object));
-        self.heap.collect(of_threads.chain(&self.statics).chain(self.interned.values()).copied().collect())
+        let searched = self.search.as_ref().map(|search| &search.string);
+        let roots = of_threads.chain(&self.statics).chain(self.interned.values()).chain(searched);
+        self.heap.collect(roots.copied().collect())
     }
 }

@@ -2,10 +2,9 @@
 
 use std::ops::Range;
 
-use regex_lite::Regex;
-
 use super::heap::{Content, HEAP_BYTES_MAX};
 use super::interpreter::Slice;
+use super::search::Search;
 use super::{Fault, Outcome};
 use crate::java::bytecode::{Native, Value};
 
@@ -89,11 +88,16 @@ impl Slice<'_> {
                 (self.allocate(known.byte_array, Content::Bytes(heap.text(text)?.into_bytes())), 0)
             }
             (Native::Find, &[pattern, text, Int(from), ..]) => {
-                let (pattern, text) = (heap.text(pattern)?, heap.text(text)?);
-                let groups = find(&pattern, &text, from as usize).map(Content::Values);
+                let pattern = heap.text(pattern)?;
+                let (mut search, converted) = match self.machine.search.take_if(|last| last.string == text) {
+                    Some(last) => (last, 0),
+                    None => (Search::new(text, self.machine.heap.text(text)?), self.machine.heap.chars(text)?.len()),
+                };
+                let (groups, bytes_read) = search.find(&pattern, from as usize).unzip();
+                self.machine.search = Some(search);
                 // Compiling and matching cost far more than copying.
-                let cost = 16 * (text.len() + 64 * pattern.len());
-                (groups.map_or(Value::Null, |groups| self.allocate(known.int_array, groups)), cost)
+                let cost = converted + 16 * (bytes_read.unwrap_or(0) + 64 * pattern.len());
+                (groups.map_or(Value::Null, |groups| self.allocate(known.int_array, Content::Values(groups))), cost)
             }
             (Native::ParseDouble, &[text, ..]) => {
                 (heap.text(text)?.parse::<f64>().map_err(|_| Fault::Invalid)?.into(), 0)
@@ -145,24 +149,4 @@ fn decode_utf8(mut bytes: &[u8]) -> String {
         bytes = &bytes[invalid..];
     }
     text
-}
-
-/// Indexes count UTF-16 units.
-fn find(pattern: &str, text: &str, from: usize) -> Option<Vec<Value>> {
-    let regex = Regex::new(pattern).ok()?;
-    let (mut start, mut units) = (0, 0);
-    for c in text.chars() {
-        if units >= from {
-            break;
-        }
-        (start, units) = (start + c.len_utf8(), units + c.len_utf16());
-    }
-    let Some(groups) = regex.captures_at(text, start).filter(|_| units >= from) else { return Some(Vec::new()) };
-    let index = |byte: usize| Value::Int((units + text[start..byte].encode_utf16().count()) as i32);
-    Some(
-        groups
-            .iter()
-            .flat_map(|group| group.map_or([Value::Int(-1); 2], |one| [index(one.start()), index(one.end())]))
-            .collect(),
-    )
 }

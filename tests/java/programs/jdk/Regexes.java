@@ -32,7 +32,8 @@ public class Regexes extends Checks {
         row(m.replaceAll(match -> match.group(1).toUpperCase()), m.find(0), m.start("key"), m.end("key"));
         row("a, ".repeat(8000).split(", ").length, "aaab".split("aa"), "a]}b".replaceAll("]}", "$0$0"));
         row(m.reset("a=1").toString(), m.find(), m.toString(), "word ".repeat(8000).split("\\s+").length);
-        // Long enough to be searched in parts, with matches that are longer than a part.
+        // In quadratic time, each would reach the limit of a busy program.
+        for (String regex : new String[] {"^x|,", ",.*?b", "\\bb"}) row(regex, "a, b ".repeat(10000).split(regex).length);
         String text = ("a b" + " ".repeat(300) + ", " + "😀".repeat(150) + "c\nab,").repeat(7);
         for (String regex : new String[] {"\\s+", "\\s*,\\s*", "(a)[^c]*c|(b)", "b.*c|b", "😀+c|😀{50}", "^a|c", "\\S+"}) {
             row(regex, Arrays.hashCode(text.split(regex)), text.replaceAll(regex, "<$0>").hashCode());

@@ -1,0 +1,47 @@
+//! Regular expression search in a Java string.
+
+use std::sync::Arc;
+
+use regex_lite::Regex;
+
+use crate::java::bytecode::Value;
+
+/// A string as UTF-8, and where its last search began. Finding one match after another thus takes linear time.
+#[derive(Debug, Clone)]
+pub(super) struct Search {
+    pub string: Value,
+    text: Arc<str>,
+    start_byte: usize,
+    start_unit: usize,
+}
+
+impl Search {
+    pub fn new(string: Value, text: String) -> Search {
+        Search { string, text: text.into(), start_byte: 0, start_unit: 0 }
+    }
+
+    /// The bounds of each group in UTF-16 units, or none without a match, and the number of bytes that were read.
+    /// `None` if the pattern is invalid.
+    pub fn find(&mut self, pattern: &str, from: usize) -> Option<(Vec<Value>, usize)> {
+        let regex = Regex::new(pattern).ok()?;
+        if from < self.start_unit {
+            (self.start_byte, self.start_unit) = (0, 0);
+        }
+        let (text, previous) = (&*self.text, self.start_byte);
+        let mut rest = text[previous..].chars();
+        while self.start_unit < from
+            && let Some(c) = rest.next()
+        {
+            self.start_byte += c.len_utf8();
+            self.start_unit += c.len_utf16();
+        }
+        let Some(groups) = regex.captures_at(text, self.start_byte).filter(|_| self.start_unit >= from) else {
+            return Some((Vec::new(), text.len() - previous));
+        };
+        let index = |byte: usize| self.start_unit + text[self.start_byte..byte].encode_utf16().count();
+        let bounds = groups.iter().flat_map(|group| {
+            group.map_or([-1; 2], |one| [one.start(), one.end()].map(|byte| index(byte) as i32)).map(Value::Int)
+        });
+        Some((bounds.collect(), groups.get(0)?.end() - previous))
+    }
+}
