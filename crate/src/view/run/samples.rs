@@ -45,7 +45,7 @@ pub(super) struct Samples {
 /// By group, for those that have committed an offset.
 fn lags(lab: &Lab, history: &History) -> Vec<(String, i64)> {
     let lag = |group: GroupView| {
-        let lag = group.offsets.iter().filter_map(|offset| offset.lag).reduce(i64::saturating_add)?;
+        let lag = group.lag()?;
         Some((group.id, lag.max(0)))
     };
     state::groups_with_start_offsets(lab, history).into_iter().filter_map(lag).collect()
