@@ -297,7 +297,7 @@ impl<'a> Checks<'a> {
         self.check_used_topics(std::slice::from_ref(topic))?;
         let others = (0..self.scenario.cluster.clients().len()).filter(|other| *other != client);
         let others: u64 =
-            others.filter_map(|other| Some(u64::from(self.scenario.programs.stream_of(other)?.per_second))).sum();
+            others.filter_map(|other| Some(u64::from(self.scenario.programs.stream_of(other)?.0.per_second))).sum();
         ensure(others + u64::from(per_second) <= RECORDS_PER_SECOND_MAX, || {
             message!("control-stream-limit", max = RECORDS_PER_SECOND_MAX)
         })

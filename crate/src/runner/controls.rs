@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use super::direct::{Completion, DirectControl};
 use super::process::Process;
-use super::stream::US_PER_SECOND;
 use super::{Order, Programs, client_name};
 use crate::experiment::{ClientCommand, Experiment, Stream, Topic, TransactionControl};
 use crate::message::Message;
@@ -56,15 +55,10 @@ impl Programs {
         self.processes.owner(client).is_some_and(Process::may_call)
     }
 
-    /// The reader's stream, or the program's.
-    pub(crate) fn stream_of(&self, client: usize) -> Option<Stream> {
-        self.direct(client)?.stream().cloned().or_else(|| Some(self.outline(client).stream?.0))
-    }
-
-    /// Of the program's stream, if no whole number of records a second describes it.
-    pub(crate) fn uneven_stream_interval(&self, client: usize) -> Option<Duration> {
-        let (_, every) = self.outline(client).stream?;
-        (!US_PER_SECOND.is_multiple_of(every.0.max(1))).then_some(every)
+    /// The reader's stream, or the program's, and the time between its records.
+    pub(crate) fn stream_of(&self, client: usize) -> Option<(Stream, Duration)> {
+        let direct = self.direct(client)?.stream().map(|stream| (stream.clone(), stream.interval()));
+        direct.or_else(|| self.outline(client).stream)
     }
 
     /// The reader's, or else the program's. `None` if the client's program handles no records.

@@ -7,7 +7,7 @@ const en = {
   computing: "Simulating",
   hint: "Send a record, or open ⋯ on a broker or client to make it fail. You can undo and rewind everything.",
   noQuorum: (running: number, all: number): string =>
-    `No active controller (${running} of ${all} running). Until a majority is connected, leaders and ISRs cannot change.`,
+    `No working controller (${running} of ${all} running). Until a majority is connected, leaders and ISRs cannot change.`,
   newPartitions:
     "Running clients see new partitions at their next metadata refresh: up to 5 minutes (metadata.max.age.ms).",
   waitsForController: (action: string): string =>
@@ -213,7 +213,7 @@ const zh: PlaygroundMessages = {
   computing: "正在模拟",
   hint: "发一条消息，或点 broker、客户端上的 ⋯ 制造故障。所有操作都可以撤销和回放。",
   noQuorum: (running, all) =>
-    `当前没有活跃的控制器（${all} 个中有 ${running} 个在运行）。多数派恢复连通之前，leader 和 ISR 都无法变更。`,
+    `当前没有可用的控制器（${all} 个中有 ${running} 个在运行）。多数派恢复连通之前，leader 和 ISR 都无法变更。`,
   newPartitions: "运行中的客户端要等下次刷新元数据才能看到新分区，最长 5 分钟（metadata.max.age.ms）。",
   waitsForController: (action) => `“${action}”正在等待控制器。如果 60 秒内多数控制器没有恢复，请求就会失败。`,
   actionFailed: (action, error) => `“${action}”失败：${error}`,

@@ -1,4 +1,4 @@
-// Names the reader's requests that wait for a controller. The admin client retries them for a minute, without a mark.
+// Says that the cluster has no working controller, and which of the reader's requests waits for one.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -10,18 +10,20 @@ import { actionText } from "./history.js";
 import type { LiveRun } from "./live-run.js";
 
 /** A controller that has lost its majority stays active for some seconds, but commits nothing. */
-function hasQuorum({ nodes }: Scene): boolean {
+export function noQuorumSentence({ nodes }: Scene, language: Language): string | undefined {
   const controllers = nodes.filter(({ controller }) => controller);
   const running = controllers.filter(({ status }) => status === "running");
-  return running.some(({ activeController }) => activeController) && 2 * running.length > controllers.length;
+  const hasQuorum = running.some(({ activeController }) => activeController) && 2 * running.length > controllers.length;
+  return hasQuorum ? undefined : playgroundMessages[language].noQuorum(running.length, controllers.length);
 }
 
+/** The admin client retries such a request for a minute, without a mark. */
 export function controllerWait(
   { controls: { pendingRequest }, state }: LiveRun,
   scene: Scene,
   language: Language,
 ): TemplateResult | typeof nothing {
-  if (!pendingRequest || hasQuorum(scene)) return nothing;
+  if (!pendingRequest || !noQuorumSentence(scene, language)) return nothing;
   const action = actionText(pendingRequest, clientLabels(state.lesson.clients, language), language);
   return html`<div class="notice remark" role="status">
     ${playgroundMessages[language].waitsForController(action)}

@@ -84,8 +84,9 @@ export function clientControls({ name }: ClientView, controls: Controls, languag
   const text = playgroundMessages[language];
   const client = controls.clients.find((candidate) => candidate.name === name);
   if (!client) return nothing;
-  const { stream, streamIntervalMs, processingMs, transactionCommands, acknowledgement } = client;
-  const rate = streamIntervalMs ? text.streamingEvery(streamIntervalMs) : stream && text.streaming(stream.perSecond);
+  const { stream, streamIntervalUs = 0, processingMs, transactionCommands, acknowledgement } = client;
+  const isWholeRate = stream && Math.floor(1e6 / stream.perSecond) === streamIntervalUs;
+  const rate = isWholeRate ? text.streaming(stream.perSecond) : stream && text.streamingEvery(streamIntervalUs / 1000);
   return html`${rate ? html`<p class="note">${rate}</p>` : nothing}
   ${processingMs !== undefined && controls.clients.some((other) => other.processingMs) ? html`<p class="note">${text.perRecord(processingMs)}</p>` : nothing}
   ${acknowledgement === "release" || acknowledgement === "reject" ? html`<p class="note mono">${acknowledgement.toUpperCase()}</p>` : nothing}

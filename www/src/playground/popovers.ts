@@ -3,7 +3,7 @@
 import { html, nothing, type TemplateResult } from "lit";
 
 import { clientLabels } from "../client-labels.js";
-import type { Scene } from "../engine/index.js";
+import type { Controls, Scene } from "../engine/index.js";
 import { DetailsView } from "../lab/details.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
@@ -59,14 +59,7 @@ function menuBody(menu: Menu, context: Context): unknown {
     case "card":
       return cardMenu(menu.card, controls, labelOf, language);
     case "form":
-      return addForm(
-        menu.form,
-        controls,
-        scene.groups
-          .filter(({ protocol }) => (protocol === "share") === (menu.form === "shareConsumer"))
-          .map(({ id }) => id),
-        text,
-      );
+      return addForm(menu.form, controls, groupIds(scene, controls, menu.form === "shareConsumer"), text);
     case "send":
     case "stream":
     case "processing": {
@@ -78,4 +71,11 @@ function menuBody(menu: Menu, context: Context): unknown {
     default:
       return nothing;
   }
+}
+
+/** Includes the groups of consumers that have not joined yet. */
+function groupIds({ groups }: Scene, { clients }: Controls, isShare: boolean): string[] {
+  const existing = groups.filter(({ protocol }) => (protocol === "share") === isShare).map(({ id }) => id);
+  const members = clients.filter(({ kind }) => kind === (isShare ? "share-consumer" : "consumer"));
+  return [...existing, ...members.flatMap(({ config }) => config.find(([key]) => key === "group.id")?.[1] ?? [])];
 }

@@ -25,6 +25,7 @@ import { clusterStyles } from "../views/cluster/cluster.css.js";
 import { Motion } from "../views/cluster/motion.js";
 import { shape, shapesIn } from "../views/cluster/shapes.js";
 import { PLAYGROUND_COMMAND, opensMenu, requests, type Panel, type PlaygroundCommand } from "./commands.js";
+import { noQuorumSentence } from "./controller-wait.js";
 import type { StepConsole } from "./console.js";
 import { actionText } from "./history.js";
 import type { LiveRun } from "./live-run.js";
@@ -284,7 +285,9 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
             })}
           </div>
           ${counters({ counters: parts.counters ?? [], totals: scene.totals, hasRealClients: scene.clients.some(({ real }) => real) }, language)}
-          <p class="activity">${stateSentence(scene, language) ?? parts.activity}</p>
+          <p class="activity">
+            ${noQuorumSentence(scene, language) ?? reassignmentSentence(scene, language) ?? parts.activity}
+          </p>
         </div>
         ${panelPane({ panel, enlarged, fold, isBusy }, parts.panels, run, language)}
       </div>
@@ -318,11 +321,8 @@ function cardsOf({ controls: { nodes, clients } }: LiveRun): (string | number)[]
   return [...nodes.map(({ id }) => id), ...clients.map(({ name }) => name)];
 }
 
-function stateSentence({ nodes, partitions }: Scene, language: Language): string | undefined {
+function reassignmentSentence({ partitions }: Scene, language: Language): string | undefined {
   const text = playgroundMessages[language];
-  const controllers = nodes.filter(({ controller }) => controller);
-  if (!controllers.some(({ activeController }) => activeController))
-    return text.noQuorum(controllers.filter(({ status }) => status === "running").length, controllers.length);
   const moving = partitions.find(({ reassignment }) => reassignment?.adding.length);
   return moving?.reassignment && text.moving(`${moving.topic}-${moving.partition}`, moving.reassignment);
 }

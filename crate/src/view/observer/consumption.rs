@@ -57,8 +57,13 @@ impl<'a> Observer<'a> {
     }
 
     /// The deleted offsets that its position has passed, and that neither it nor a member of its group has received.
-    pub fn missed(&self, client: usize) -> Vec<Missed> {
-        let passed = self.history.clients.get(client).map_or(&[][..], |history| &history.records.missed);
+    pub fn missed(&self, client: usize) -> &[Missed] {
+        let of_all = || (0..self.history.clients.len()).map(|client| self.find_missed(client)).collect();
+        self.missed.get_or_init(of_all).get(client).map_or(&[], Vec::as_slice)
+    }
+
+    fn find_missed(&self, client: usize) -> Vec<Missed> {
+        let passed = &self.history.clients[client].records.missed;
         if passed.is_empty() {
             return Vec::new();
         }
@@ -83,10 +88,10 @@ impl<'a> Observer<'a> {
         missed.sort_by_key(|missed| missed.offsets.start);
         let mut merged: BTreeMap<TopicPartition, Vec<Range<i64>>> = BTreeMap::new();
         for Missed { partition, offsets, .. } in missed {
-            let ranges = merged.entry(partition).or_default();
+            let ranges = merged.entry(partition.clone()).or_default();
             match ranges.last_mut().filter(|last| offsets.start <= last.end) {
                 Some(last) => last.end = last.end.max(offsets.end),
-                None => ranges.push(offsets),
+                None => ranges.push(offsets.clone()),
             }
         }
         merged

@@ -191,7 +191,8 @@ impl Observer<'_> {
         match wanted {
             GroupObservation::Committed => number(offsets.next()?.committed?),
             GroupObservation::Pending => number(offsets.next()?.pending?),
-            GroupObservation::Lag => number(offsets.filter_map(|offset| offset.lag).reduce(i64::saturating_add)?),
+            GroupObservation::Lag if partition.is_some() => number(offsets.next()?.lag?),
+            GroupObservation::Lag => number(group.lag()?),
             GroupObservation::PeakLag => number(self.snapshot.peak_lag(id)?),
             GroupObservation::State => Some(Value::Text(group.state.to_string())),
             GroupObservation::Generation => number(group.generation),

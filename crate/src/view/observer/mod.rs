@@ -16,7 +16,7 @@ pub(super) mod logs;
 
 use std::cell::OnceCell;
 
-use self::history::History;
+use self::history::{History, Missed};
 use self::logs::Logs;
 use super::{GroupView, Snapshot, Status, state};
 use crate::node::{FetchedBatch, TopicPartition};
@@ -37,12 +37,14 @@ pub(super) struct Observer<'a> {
     logs: OnceCell<Logs<'a>>,
     groups: OnceCell<Vec<GroupView>>,
     batches: OnceCell<Vec<FetchedBatch>>,
+    /// By client.
+    missed: OnceCell<Vec<Vec<Missed>>>,
 }
 
 impl<'a> Observer<'a> {
     pub fn new(snapshot: Snapshot<'a>) -> Observer<'a> {
-        let (logs, groups, batches) = (OnceCell::new(), OnceCell::new(), OnceCell::new());
-        Observer { snapshot, history: snapshot.history, opened: None, logs, groups, batches }
+        let (logs, groups, batches, missed) = Default::default();
+        Observer { snapshot, history: snapshot.history, opened: None, logs, groups, batches, missed }
     }
 
     pub fn logs(&self) -> &Logs<'a> {

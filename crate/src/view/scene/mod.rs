@@ -196,7 +196,6 @@ impl Observer<'_> {
         let skipped = consumed.iter().filter(|record| matches!(record, Consumed::Skipped(_))).count();
         let repeated = consumed.iter().filter(|record| matches!(record, Consumed::Processed(of) if of.is_repeated));
         let logs = self.logs().totals(self.snapshot.lab);
-        let offsets = self.groups().iter().flat_map(|group| &group.offsets);
         Totals {
             sent: history.sends.count(),
             acknowledged,
@@ -210,7 +209,7 @@ impl Observer<'_> {
             skipped,
             repeated: repeated.count() + older(|older| older.repeated),
             missed: self.missed_offsets(drawn).into_values().flatten().map(Iterator::count).sum(),
-            lag: offsets.filter_map(|offset| offset.lag).reduce(i64::saturating_add),
+            lag: self.groups().iter().filter_map(|group| group.lag()).reduce(i64::saturating_add),
         }
     }
 }

@@ -72,9 +72,9 @@ pub struct ClientControls {
     pub transaction_commands: Vec<TransactionControl>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stream: Option<Stream>,
-    /// Present if the stream's rate is rounded.
+    /// Between two records of the stream, whose `per_second` is rounded up.
     #[serde(skip_serializing_if = "Option::is_none")]
-    stream_interval_ms: Option<u64>,
+    stream_interval_us: Option<u64>,
     /// Absent if its program processes no records.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub processing_ms: Option<u64>,
@@ -93,17 +93,24 @@ impl Session {
     /// The actions of the current branch other than knobs, oldest first.
     pub fn actions(&self) -> Vec<JournalEntry> {
         let programs = self.run().ok().map(|run| run.frontier().programs());
-        let mut controls = 0..;
-        let own = self.journal().entries().into_iter().map(|entry| (entry.position.us, entry.action));
-        let begun = programs.and_then(|programs| programs.begun()).unwrap_or_default();
-        let of_host = self.recorded.iter().flat_map(|recorded| &recorded.controls);
-        let of_host = of_host.map(|(at, control)| (since(begun, *at), UserAction::Control(control.clone())));
-        let entries = own.chain(of_host).map(|(us, action)| {
-            let number = matches!(action, UserAction::Control(_)).then(|| controls.next()).flatten();
+        let entries = self.numbered_actions().map(|(us, action, number)| {
             let error = number.and_then(|number| programs?.action_error(number));
             JournalEntry { us, action, error: error.map(Message::to_string), error_message: error.cloned() }
         });
         entries.collect()
+    }
+
+    /// Each action's time, and for a control the number by which the programs know it.
+    fn numbered_actions(&self) -> impl Iterator<Item = (i64, UserAction, Option<usize>)> {
+        let own = self.journal().entries().into_iter().map(|entry| (entry.position.us, entry.action));
+        let begun = self.run().ok().and_then(|run| run.frontier().programs().begun()).unwrap_or_default();
+        let of_host = self.recorded.iter().flat_map(|recorded| &recorded.controls);
+        let of_host = of_host.map(move |(at, control)| (since(begun, *at), UserAction::Control(control.clone())));
+        let mut controls = 0..;
+        own.chain(of_host).map(move |(us, action)| {
+            let number = matches!(action, UserAction::Control(_)).then(|| controls.next()).flatten();
+            (us, action, number)
+        })
     }
 
     /// The nodes, clients and topics at the position, with the commands that apply to each.
@@ -116,9 +123,8 @@ impl Session {
             clients: clients.filter_map(|(index, client)| client_controls(lab, index, client)).collect(),
             topics: lab.topics(),
             programs_ended: lab.programs().ended(),
-            pending_request: lab.programs().pending_admin_action().and_then(|number| {
-                let actions = self.actions().into_iter().map(|entry| entry.action);
-                actions.filter(|action| matches!(action, UserAction::Control(_))).nth(number)
+            pending_request: lab.programs().pending_admin_action().and_then(|pending| {
+                self.numbered_actions().find_map(|(_, action, number)| (number == Some(pending)).then_some(action))
             }),
         })
     }
@@ -156,14 +162,15 @@ fn client_controls(lab: &Lab, index: usize, client: &Client) -> Option<ClientCon
         ClientKind::Admin | ClientKind::Raw => return None,
     };
     let (programs, transaction_commands) = (lab.programs(), TransactionControl::ALL.iter().copied());
+    let (stream, interval) = programs.stream_of(index).unzip();
     Some(ClientControls {
         name: client.name.clone(),
         kind,
         commands: programs.client_commands(index),
         can_send: lab.check_can_send(index).is_ok(),
         transaction_commands: transaction_commands.filter(|one| lab.check_transaction(index, *one).is_ok()).collect(),
-        stream: programs.stream_of(index),
-        stream_interval_ms: programs.uneven_stream_interval(index).map(|interval| interval.as_ms()),
+        stream,
+        stream_interval_us: interval.map(|interval| interval.0),
         acknowledgement: lab.acknowledgement_of(&client.name),
         processing_ms: programs.processing_time(index).map(|time| time.as_ms()),
         java_program: programs.is_started_by_program(index).then(|| programs.declared_name(index).clone()),

@@ -66,6 +66,11 @@ impl GroupView {
     pub(in crate::view) fn is_share_group(&self) -> bool {
         self.protocol == "share"
     }
+
+    /// The sum over its partitions. `None` until it has committed an offset.
+    pub(in crate::view) fn lag(&self) -> Option<i64> {
+        self.offsets.iter().filter_map(|offset| offset.lag).reduce(i64::saturating_add)
+    }
 }
 
 /// As [`groups`], with the progress of share groups, which a group coordinator does not have.

@@ -8,7 +8,7 @@ use crate::sim::Event;
 /// `None` unless the client has missed the record.
 pub(super) fn explain(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
     let (queried, offset) = (query.partition.as_ref()?, query.offset?);
-    let mut missed = past.observer.missed(client).into_iter();
+    let mut missed = past.observer.missed(client).iter();
     let missed = missed.find(|missed| missed.partition == *queried && missed.offsets.contains(&offset))?;
     let log_start = |event: &Event| {
         event.notes().find_map(|note| match note {

@@ -50,7 +50,8 @@ export function clusterView(picture: Picture): TemplateResult {
   const left = clients.filter(({ role }) => !consumes(role));
   const right = clients.filter(({ role }) => consumes(role));
   const hasRight = right.length > 0 || scene.database.length > 0;
-  const isCrowded = !picture.live && (right.length > CLIENTS_WITH_ROOM || hasWorkers(scene));
+  // The playground's cards have controls, and it has less height than a lesson.
+  const isCrowded = right.length > (picture.live ? 1 : CLIENTS_WITH_ROOM) || hasWorkers(scene);
   return html`<div
     class="cluster ${layout.density}"
     role="group"

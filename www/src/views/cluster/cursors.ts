@@ -8,9 +8,6 @@ import { memberTone } from "./card.js";
 import type { Picture } from "./cluster-view.js";
 import { isMarker, partitionName } from "./labels.js";
 
-/** Between cursors at one offset. */
-const CURSOR_GAP = 5;
-
 const isRead = ({ leader, replicas }: PartitionView, { node }: ReplicaView): boolean =>
   node === leader || replicas.length === 1;
 
@@ -63,11 +60,14 @@ export function cursors(
   const half = Math.min(7, layout.rulerHeight / 2 - 0.5);
   return positions.map(({ client: name, offset }, index) => {
     const client = scene.clients.find((candidate) => candidate.name === name);
-    const before = positions.slice(0, index).filter((other) => xOf(other.offset) === xOf(offset)).length;
-    const x = xOf(offset) + before * CURSOR_GAP;
+    // Cursors at one offset have one tip, and share a wider triangle.
+    const x = xOf(offset);
+    const together = positions.flatMap((other, at) => (xOf(other.offset) === x ? at : []));
+    const width = (together.length > 1 ? 3 : 2) * half;
+    const share = width / together.length;
     return svg`<path
       class="cursor ${client ? memberTone(client, scene) : ""}"
-      d="M${x} ${layout.rulerHeight}l${-half} ${-1.8 * half}h${2 * half}z"
+      d="M${x} ${layout.rulerHeight}l${together.indexOf(index) * share - width / 2} ${-1.8 * half}h${share}z"
       role="img"
       aria-label="${fixSpacing(text.position(labelOf(name)))}: ${offset}"
     />`;
