@@ -8,6 +8,7 @@ mod cluster;
 pub mod codecs;
 mod commands;
 mod error;
+mod exercise;
 mod files;
 mod java;
 pub(crate) mod java_library;
@@ -64,6 +65,14 @@ fn to_js<T: Tsify + Serialize>(value: T) -> Result<Ts<T>> {
     Ok(Ts::new_unchecked(value.serialize(&SERIALIZER)?))
 }
 
+/// Begins a slice of work. The function says whether its time is spent.
+fn deadline_after(budget_ms: f64) -> impl FnMut() -> bool {
+    wasm_memory::grow_ahead();
+    let now = || PERFORMANCE.with(Performance::now);
+    let deadline = now() + budget_ms;
+    move || deadline.is_nan() || now() >= deadline
+}
+
 fn list_to_js<T: Tsify + Serialize>(values: Vec<T>) -> Result<Vec<Ts<T>>> {
     values.into_iter().map(to_js).collect()
 }
@@ -89,10 +98,7 @@ impl Session {
     /// Simulates for about `budget_ms`. If an action keeps the cluster from starting, this throws and returns to the
     /// previous branch, which the next call replays.
     pub fn work(&mut self, budget_ms: f64) -> Result<Ts<Progress>> {
-        wasm_memory::grow_ahead();
-        let now = || PERFORMANCE.with(Performance::now);
-        let deadline = now() + budget_ms;
-        to_js(self.0.simulate(&mut || deadline.is_nan() || now() >= deadline).map_err(|error| error.message)?)
+        to_js(self.0.simulate(&mut deadline_after(budget_ms)).map_err(|error| error.message)?)
     }
 
     /// Makes the session live: its runs never end, and `work` computes up to `us` and no further. An action, an undo, a

@@ -73,8 +73,8 @@ export function writeExperiments({ compiled, sources, ...curriculum }: Experimen
 export function entries(all: CompiledExperiment[]): Entry[] {
   return all
     .filter(({ runModes }) => runModes.includes("page"))
-    .map(({ name, title, about, narrated, twinOf = null }) => {
+    .map(({ name, title, about, narrated, isExercise, twinOf = null }) => {
       const lesson = all.find(({ fullSize }) => fullSize === name)?.name ?? null;
-      return { name, title, about, narrated, twinOf, lesson };
+      return { name, title, about, narrated, isExercise, twinOf, lesson };
     });
 }

@@ -2,6 +2,7 @@
 /// <reference types="vite/client" />
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { pathToFileURL } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { type Plugin, createServer } from "vite";
 
@@ -48,6 +49,12 @@ export async function prerenderBook(site: string): Promise<void> {
     optimizeDeps: { noDiscovery: true },
   });
   try {
+    // For the Java class library.
+    const urlOf = (path: string): URL => pathToFileURL(join(site, path));
+    globalThis.steplogFiles = {
+      locate: async (path) => urlOf(path),
+      read: (path) => new Response(readFileSync(urlOf(path))),
+    };
     const renderer = (await vite.ssrLoadModule("/src/site/static-lab.ts")) as Renderer;
     writeFileSync(join(site, STYLESHEET), renderer.stylesheet);
     const book = new Book(site, renderer);

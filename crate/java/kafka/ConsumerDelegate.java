@@ -177,10 +177,15 @@ final class ConsumerDelegate<K, V> {
                 keyBytes == null ? -1 : keyBytes.length, valueBytes == null ? -1 : valueBytes.length, key, value,
                 headers, Optional.of((Integer) it[7]).filter(epoch -> epoch >= 0), count);
         } catch (RuntimeException e) {
-            throw new RecordDeserializationException(origin, partition, offset, timestamp, type, wrap(keyBytes),
-                wrap(valueBytes), headers, "Error deserializing " + origin + " for partition " + partition
+            throw new RecordDeserializationException(origin, partition, offset, timestamp, type, slice(keyBytes),
+                slice(valueBytes), headers, "Error deserializing " + origin + " for partition " + partition
                 + " at offset " + offset + ". If needed, please seek past the record to continue consumption.", e);
         }
+    }
+    /** Kafka's is a slice of the whole response, so `array()` is more than the value. */
+    private static ByteBuffer slice(byte[] bytes) {
+        int before = 61;
+        return bytes == null ? null : ByteBuffer.allocate(before + bytes.length).position(before).put(bytes).slice(before, bytes.length);
     }
     private static ByteBuffer wrap(byte[] bytes) { return bytes == null ? null : ByteBuffer.wrap(bytes); }
 

@@ -4,6 +4,15 @@ package org.apache.kafka.common.utils;
 import java.util.Arrays;
 
 public final class Utils {
+    public static byte[] toArray(java.nio.ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.duplicate().get(bytes);
+        return bytes;
+    }
+    public static byte[] toNullableArray(java.nio.ByteBuffer buffer) { return buffer == null ? null : toArray(buffer); }
+    public static String utf8(java.nio.ByteBuffer buffer) { return utf8(toArray(buffer)); }
+    public static String utf8(byte[] bytes) { return new String(bytes); }
+    public static byte[] utf8(String text) { return text.getBytes(); }
     private Utils() {}
     public static int abs(int n) { return n == Integer.MIN_VALUE ? 0 : Math.abs(n); }
     public static int toPositive(int n) { return n & 0x7fffffff; }

@@ -1,6 +1,7 @@
 // The charsets UTF-8, which is the default, US-ASCII and ISO-8859-1.
 package java.nio.charset;
 
+import java.nio.*;
 import steplog.Vm;
 
 public final class StandardCharsets {
@@ -40,6 +41,11 @@ public final class Charset {
             chars[i] = (char) ((bytes[offset] & 255) > max ? 0xfffd : bytes[offset] & 255);
         }
         return String.valueOf(chars);
+    }
+    public CharBuffer decode(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.get(bytes);
+        return new CharBuffer(toText(bytes, 0, bytes.length));
     }
     public String name() { return name; }
     public int hashCode() { return name.hashCode(); }

@@ -185,3 +185,14 @@ file-java-kind = this program creates no { $kind }: write `kind = "{ $found }"`
 file-java-no-main = there is nothing to run: add statements, or a `public static void main(String[] args)`
 file-java-ignores-config = `{ $key }` would have no effect: a Java client's `config` is in the supplied `props`, `producer` and `consumer`, and this program uses none of them
 file-java-no-library = the Java class library has not been loaded
+
+## Exercises
+
+file-a-hint = a hint
+file-exercise-client = `{ $name }` is not a client with `java`, which an exercise needs as its starter
+file-exercise-no-requirement = an exercise needs at least one [[exercise.requirement]], or every program would pass
+file-exercise-no-items = `{ $key }` needs one of `values`, `topic`, `table`, `handled` or `acknowledged`
+file-exercise-table = no client's `tables` has `{ $name }`
+file-exercise-topic = there is no [[topic]] `{ $name }`
+file-exercise-failover = `failover` needs a first [[topic]] with at least two replicas
+file-client-fault = only `kind = "kill"` applies to a client, and only to one with `java`. A script has the statement `crash`

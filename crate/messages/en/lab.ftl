@@ -55,4 +55,5 @@ control-open-transaction = `{ $name }` already has an open transaction
 control-no-transaction = `{ $name }` has no open transaction
 control-hosted-java = a cluster with real clients cannot run Java programs: use the playground
 control-java-limit = a Java program can have 1 to { $files } files, with at most { $max } bytes together
+control-not-java = { $name } is not a Java program
 control-java-client = { $name } belongs to a Java program: change the program's code instead

@@ -95,3 +95,52 @@ idle-latest = It started after the existing records, because `auto.offset.reset`
 idle-committed = The group `{ $group }` has already committed the end of each partition. Send new records, or use a new `group.id` to read them again.
 idle-at-end = Its position is at the end of each partition. Send new records, or call `seekToBeginning`.
 idle-share-start = The share group `{ $group }` starts after the existing records: it has acknowledged them, or its `share.auto.offset.reset` is `latest`. Send new records.
+
+## The checker of exercises
+
+check-passed = Passed { $count } { $count ->
+        [one] run
+       *[other] runs
+    }: { $kinds }. That is no proof: other faults and timings were not tried.
+check-failed = Failed in run { $number }.
+check-runs-without-faults = 1 without faults
+check-runs-crash = { $count } with a crash
+check-runs-lost-response = { $count } with a lost response
+check-runs-retriable-error = { $count } with a retriable error
+check-runs-reject = { $count } with a rejected batch
+check-runs-failover = { $count } with a failover
+check-runs-rebalance = { $count } with a rebalance
+check-runs-pairs = { $count } with two faults
+check-no-exercise = { $name } is not an exercise. `steplog list exercise` lists the built-in ones.
+check-no-solution = { $name } has no `solution`
+check-never-idle = The program never finishes its work. After { $seconds } s it still receives, sends or writes, or its group still rebalances.
+check-too-many-events = The program loops without waiting, so its run cannot be finished. Give `poll` a timeout such as 100 ms, or sleep between attempts.
+check-unmet-and-spinning = { $unmet } The program keeps looping without waiting.
+check-busy = it computes without waiting. Block in `poll`, `get` or `sleep` instead of spinning.
+check-stopped = The program cannot be checked: { $why }
+check-offline = { $partition } has no leader, so its records cannot be checked.
+check-no-fault = No fault was needed for that.
+check-crash-between = The process crashed after { $after }, before { $before }.
+check-crash-before = The process crashed before { $before }.
+check-crash-after = The process crashed right after { $after }.
+check-lost-response = The response was lost when { $step }.
+check-retriable-error = A Produce request failed once with NOT_ENOUGH_REPLICAS, an injected error that the producer retries.
+check-reject = The broker rejected a batch with INVALID_RECORD, an injected error that the producer does not retry.
+check-failover = The followers fell behind for 300 ms, and then the leader crashed.
+check-rebalance = A second instance of the program started, and the group rebalanced, just before { $step }.
+check-line = line { $line }
+check-the-program = the program
+check-it = it
+check-item = { $item }
+check-offsets = offsets
+check-step-handle = { $who } handled { $what }
+check-step-write = { $who } wrote { $what } to the table { $table }
+check-step-delete = { $who } deleted { $what } from the table { $table }
+check-step-commit-database = { $who } committed the database transaction
+check-step-send = { $who } passed { $what } to the producer
+check-step-produce = the producer sent its batch to the broker
+check-step-commit = { $who } committed { $what }
+check-step-auto-commit = the consumer committed { $what } automatically
+check-step-send-offsets = { $who } added offsets to the transaction
+check-step-commit-transaction = { $who } committed the transaction
+check-step-abort-transaction = { $who } aborted the transaction

@@ -185,3 +185,14 @@ file-java-kind = 这个程序没有创建 { $kind }：请写 `kind = "{ $found }
 file-java-no-main = 没有可以运行的内容：请添加语句，或 `public static void main(String[] args)`
 file-java-ignores-config = `{ $key }` 不会生效：Java 客户端的 `config` 只写入自动提供的 `props`、`producer` 和 `consumer`，而这个程序没有用到它们
 file-java-no-library = Java 类库尚未加载
+
+## Exercises
+
+file-a-hint = 提示
+file-exercise-client = `{ $name }` 不是带 `java` 的客户端，而练习需要它作为初始代码
+file-exercise-no-requirement = 练习至少需要一个 [[exercise.requirement]]，否则任何程序都能通过
+file-exercise-no-items = `{ $key }` 需要 `values`、`topic`、`table`、`handled` 或 `acknowledged` 中的一项
+file-exercise-table = 没有哪个客户端的 `tables` 包含 `{ $name }`
+file-exercise-topic = 没有名为 `{ $name }` 的 [[topic]]
+file-exercise-failover = `failover` 要求第一个 [[topic]] 至少有两个副本
+file-client-fault = 只有 `kind = "kill"` 可以用于客户端，而且该客户端必须带 `java`。脚本请使用 `crash` 语句

@@ -55,4 +55,5 @@ control-open-transaction = `{ $name }` 已经有进行中的事务
 control-no-transaction = `{ $name }` 没有进行中的事务
 control-hosted-java = 连接真实客户端的集群不能运行 Java 程序：请使用自由实验
 control-java-limit = 一个 Java 程序可以有 1 到 { $files } 个文件，合计最多 { $max } 字节
+control-not-java = { $name } 不是 Java 程序
 control-java-client = { $name } 属于一个 Java 程序：请改为修改程序的代码

@@ -121,6 +121,11 @@ pub enum Control {
         name: String,
         files: Vec<Source>,
     },
+    /// Starts another process of a Java program, with the same settings.
+    AddInstance {
+        name: String,
+        of: String,
+    },
 }
 
 /// Whose configuration a setting changes.

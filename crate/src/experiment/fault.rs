@@ -27,6 +27,8 @@ pub enum FaultKind {
     Frame(FrameFault),
     /// The log directory with this zero-based index fails until the node restarts.
     LogDir { node: NodeSelector, log_dir: u32 },
+    /// SIGKILL for a Java program, `delay` after the fault's time or condition.
+    KillClient { client: String, delay: Duration, restart: Option<Until> },
 }
 
 /// How a node stops. [`sim::Fault`] describes the effects.
@@ -140,11 +142,16 @@ impl Fault {
 }
 
 impl FaultKind {
-    /// `None` for a fault on a link or a frame.
+    /// The Java program that it kills.
+    pub(crate) fn client(&self) -> Option<&str> {
+        if let FaultKind::KillClient { client, .. } = self { Some(client) } else { None }
+    }
+
+    /// `None` for a fault on a link, a frame or a client.
     pub(crate) fn node(&self) -> Option<&NodeSelector> {
         match self {
             FaultKind::Down { node, .. } | FaultKind::Pause { node, .. } | FaultKind::LogDir { node, .. } => Some(node),
-            FaultKind::CutLink { .. } | FaultKind::Frame(_) => None,
+            FaultKind::CutLink { .. } | FaultKind::Frame(_) | FaultKind::KillClient { .. } => None,
         }
     }
 
@@ -162,6 +169,7 @@ impl FaultKind {
         match self {
             FaultKind::Down { restart, .. } => restart.as_ref().map(|restart| &restart.when),
             FaultKind::Pause { ends, .. } | FaultKind::CutLink { ends, .. } => Some(ends),
+            FaultKind::KillClient { restart, .. } => restart.as_ref(),
             FaultKind::Frame(_) | FaultKind::LogDir { .. } => None,
         }
     }
@@ -176,6 +184,7 @@ impl FaultKind {
                 StopMode::TornWrite { bytes } => (Verb::PowerCut, Some(("bytes", bytes.into()))),
                 StopMode::DiskLost => (Verb::DiskLost, None),
             },
+            FaultKind::KillClient { .. } => (Verb::Kill, None),
             FaultKind::Pause { .. } => (Verb::Pause, None),
             FaultKind::CutLink { .. } => (Verb::CutLink, None),
             FaultKind::Frame(fault) => (fault.action.verb(), None),
@@ -183,7 +192,7 @@ impl FaultKind {
         }
     }
 
-    /// What starts it, and what ends it. `None` for a frame fault, and if a target has no process.
+    /// What starts it, and what ends it. `None` for a fault on a frame or a client, and if a target has no process.
     pub(crate) fn start_and_end(
         &self,
         node: impl Fn(&NodeSelector) -> Option<ProcessId>,
@@ -205,7 +214,7 @@ impl FaultKind {
             FaultKind::LogDir { node: selector, log_dir } => {
                 (sim::Fault::FailLogDir { process: node(selector)?, log_dir: *log_dir }, None)
             }
-            FaultKind::Frame(_) => return None,
+            FaultKind::Frame(_) | FaultKind::KillClient { .. } => return None,
         })
     }
 }

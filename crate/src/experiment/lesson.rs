@@ -6,6 +6,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use super::exercise::Exercise;
 use super::reader::{FileError, ReadError};
 use super::{Client, ClientKind, Direction, Experiment, Party, Report, Text};
 use crate::message::{Argument, Message, message};
@@ -100,6 +101,7 @@ pub struct Presentation {
     pub bars: Vec<Bar>,
     pub steps: Vec<NarrationStep>,
     pub challenge: Option<Challenge>,
+    pub(crate) exercise: Option<Exercise>,
     pub console: ConsoleSetup,
 }
 

@@ -17,6 +17,7 @@
 mod config;
 mod control;
 pub(crate) mod copy;
+pub(crate) mod exercise;
 mod fault;
 pub(crate) mod java;
 mod lesson;

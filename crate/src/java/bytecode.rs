@@ -16,6 +16,11 @@ pub(crate) struct Bytecode {
 }
 
 impl Bytecode {
+    /// Whether reachable code calls this native method of a [`super::Host`].
+    pub fn calls_host(&self, method: &str) -> bool {
+        self.host_methods.iter().any(|known| known == method)
+    }
+
     /// Whether reachable code has `new` of this class, by its full name.
     pub fn instantiates(&self, class: &str) -> bool {
         let number = self.classes.iter().position(|known| known.name == class);

@@ -61,7 +61,7 @@ impl Library {
 
     /// The package and name of each top-level class that a program can use.
     pub fn public_classes(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.units.iter().filter(|unit| unit.package != INTERNAL_PACKAGE).flat_map(|unit| {
+        self.units.iter().filter(|unit| !unit.package.starts_with(INTERNAL_PACKAGE)).flat_map(|unit| {
             let public = unit.classes.iter().filter(|class| class.modifiers.access == Access::Public);
             public.map(|class| (unit.package.as_str(), &*class.name))
         })
@@ -72,11 +72,16 @@ impl Library {
     }
 
     /// Only the first source is a program. Of the others only the classes count, whatever their packages.
-    pub fn compile(&self, sources: &[Source], customs: Customs<'_>) -> Result<Compiled, Vec<CompileError>> {
+    /// The code has the context of `customs`, and the files that of `portable`.
+    pub fn compile(
+        &self,
+        sources: &[Source],
+        customs: Customs<'_>,
+        portable: Customs<'_>,
+    ) -> Result<Compiled, Vec<CompileError>> {
         let mut code = None;
-        let files =
-            self.translate(sources, customs, &mut |units| compiler::compile(units, sources).map(|found| code = found))?;
-        Ok(Compiled { code, files })
+        self.translate(sources, customs, &mut |units| compiler::compile(units, sources).map(|found| code = found))?;
+        Ok(Compiled { code, files: self.translate(sources, portable, &mut |_| Ok(()))? })
     }
 
     /// Completes the sources to files, and returns those. `compile` gets their trees after the library's.

@@ -175,6 +175,9 @@ impl<'a> Checks<'a> {
                 self.check_setting(target, key, value)
             }
             Control::RunJava { name, files } => self.check_java(name, files),
+            Control::AddInstance { name, of } => {
+                self.check_new_client(&self.scenario.instance_of(of, name)?.0.before_run(true))
+            }
             Control::Console { terminal, line } => check_line(console, *terminal, line),
             Control::Signal { terminal, .. } => check_line(console, *terminal, ""),
         }

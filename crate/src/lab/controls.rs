@@ -136,6 +136,10 @@ impl Execution<'_> {
             Control::Console { terminal, line } => self.console.enter_line(self.scenario, terminal, line, self.event),
             Control::Signal { terminal, signal } => self.console.signal(self.scenario, terminal, signal, self.event),
             Control::RunJava { name, files } => self.run_java(name, files)?,
+            Control::AddInstance { name, of } => {
+                let (client, program) = self.scenario.instance_of(&of, &name)?;
+                self.add_client(client, Some(program.into_program(&name)))?;
+            }
             // `Lab::act` has done it.
             Control::StopScenario => {}
         }
@@ -163,7 +167,12 @@ impl Execution<'_> {
     }
 
     fn run_java(&mut self, name: String, files: Vec<Source>) -> Check {
-        let program = JavaProgram::new(files.clone()).into_program(&name);
+        let old = self.scenario.experiment().java_program(&name).cloned();
+        let program = match old {
+            Some(old) => JavaProgram { files: files.clone(), start_at: Duration::ZERO, stop_at: None, ..old },
+            None => JavaProgram::new(files.clone()),
+        };
+        let program = program.into_program(&name);
         let Ok(index) = self.scenario.client_named(&name) else {
             return self.add_client(Client::for_java(&name, &files, &BTreeMap::new())?, Some(program));
         };

@@ -72,6 +72,7 @@ impl Driver {
         self.stopped_clients = Some(scenario.cluster.clients().len());
         self.awaiting_line.clear();
         scenario.cluster.world.cancel_faults();
+        scenario.programs.cancel_client_faults();
     }
 
     pub fn is_warm(&self) -> bool {

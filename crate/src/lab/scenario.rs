@@ -16,6 +16,7 @@ use crate::metadata::MetadataImage;
 use crate::node::{CallId, Causes, Command, ConfigResource, Duration, EventId, Instant};
 use crate::ordered::BTreeMap;
 use crate::runner::Programs;
+use crate::script::program::JavaProgram;
 use crate::sim::{ProcessId, ProcessState};
 
 /// A change of a client's configuration during a run.
@@ -138,6 +139,13 @@ impl Scenario {
     pub fn check_not_java(&self, name: &str) -> Check {
         let is_java = self.client_named(name).is_ok_and(|client| self.programs.is_started_by_program(client));
         if is_java { Err(message!("control-java-client", name)) } else { Ok(()) }
+    }
+
+    /// A copy of a Java program's client under another name, and that program.
+    pub fn instance_of(&self, of: &str, name: &str) -> Check<(Client, JavaProgram)> {
+        let client = &self.experiment().clients[self.client_named(of)?];
+        let program = self.experiment().java_program(of).ok_or_else(|| message!("control-not-java", name = of))?;
+        Ok((Client { name: name.to_owned(), ..client.clone() }, program.clone()))
     }
 
     /// `None` unless the client runs the program of an added share consumer.

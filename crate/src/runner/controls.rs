@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use super::client_faults::ClientFaults;
 use super::direct::{Completion, DirectControl};
 use super::process::Process;
 use super::{Order, Programs, client_name};
@@ -169,7 +170,7 @@ impl Programs {
         }
     }
 
-    fn kill(&mut self, owner: usize, out: &mut Vec<Order>) {
+    pub(super) fn kill(&mut self, owner: usize, out: &mut Vec<Order>) {
         self.stop_program(owner);
         if self.processes.kill(owner, out)
             && let Some(program) = &mut self.programs[owner]
@@ -178,10 +179,19 @@ impl Programs {
         }
     }
 
+    pub(super) fn start_java(&mut self, owner: usize) {
+        self.processes.revive(owner);
+        self.processes[owner].begin(true);
+    }
+
+    /// Drops the faults of Java programs that have not begun or ended.
+    pub(crate) fn cancel_client_faults(&mut self) {
+        self.client_faults = ClientFaults::default();
+    }
+
     fn start(&mut self, owner: usize, action: usize, out: &mut Vec<Order>) {
         if self.java(owner).is_some() {
-            self.processes.revive(owner);
-            return self.processes[owner].begin(true);
+            return self.start_java(owner);
         }
         let client = &self.experiment.clients[owner];
         let reruns = client.kind.is_consumer() || !self.measures().ended.contains_key(&client.name);

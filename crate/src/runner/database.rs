@@ -59,6 +59,22 @@ impl<'a> Database<'a> {
         self.connection.transaction = None;
     }
 
+    pub fn is_in_transaction(&self) -> bool {
+        self.connection.transaction.is_some()
+    }
+
+    pub fn has_uncommitted_writes(&self) -> bool {
+        !self.connection.uncommitted_writes().is_empty()
+    }
+
+    /// As [`Database::rows`], with the writes of the open transaction.
+    pub fn visible_rows(&self, table: &str) -> Vec<(String, String)> {
+        let mut rows = self.rows(table).to_vec();
+        let writes = self.connection.uncommitted_writes().iter().filter(|write| write.table == table);
+        writes.for_each(|write| write.clone().apply_to(&mut rows));
+        rows
+    }
+
     /// The committed keys and values.
     pub fn rows(&self, table: &str) -> &[(String, String)] {
         self.recorder.measures().tables.get(table).map_or(&[], Vec::as_slice)
@@ -74,8 +90,15 @@ impl<'a> Database<'a> {
         }
     }
 
-    fn apply(&mut self, DatabaseWrite { table, key, value, on_conflict }: DatabaseWrite) {
-        let rows = self.recorder.table_mut(table);
+    fn apply(&mut self, write: DatabaseWrite) {
+        let rows = self.recorder.table_mut(write.table.clone());
+        write.apply_to(rows);
+    }
+}
+
+impl DatabaseWrite {
+    fn apply_to(self, rows: &mut Vec<(String, String)>) {
+        let DatabaseWrite { key, value, on_conflict, .. } = self;
         let Some(value) = value else { return rows.retain(|row| row.0 != key) };
         let existing = if on_conflict == Insert::Always { None } else { rows.iter_mut().find(|row| row.0 == key) };
         match existing {

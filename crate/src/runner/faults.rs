@@ -81,7 +81,11 @@ impl FaultSchedule {
 
     /// Watches the transition's condition, if it has one.
     pub fn wait_for(&mut self, index: usize, transition: FaultTransition, experiment: &Experiment) {
-        if experiment.faults.get(index).is_some_and(|fault| fault.condition(transition).is_some()) {
+        if experiment
+            .faults
+            .get(index)
+            .is_some_and(|fault| fault.what.client().is_none() && fault.condition(transition).is_some())
+        {
             self.waiting.push((index, transition));
             self.checked_revision = None;
         }

@@ -7,6 +7,7 @@
 //! The caller invokes [`Programs::warm_up`] once the cluster is ready, passes in replies until [`Programs::is_warm`],
 //! and then calls [`Programs::begin`], which is t = 0.
 
+mod client_faults;
 mod context;
 mod controls;
 mod database;
@@ -28,12 +29,13 @@ mod workers;
 
 use std::sync::Arc;
 
+use self::client_faults::ClientFaults;
 use self::context::{Context, exception_message, without_suffix};
 pub use self::database::DatabaseWrite;
 use self::direct::Actions;
 use self::faults::{FaultSchedule, RunState};
 pub(crate) use self::faults::{FaultStep, FaultStepKind, ProcessIds};
-pub(crate) use self::java::{Ending, HOOKS_MAX, Java, JavaSetup};
+pub(crate) use self::java::{Ending, HOOKS_MAX, Java, JavaSetup, Operation};
 use self::limits::{ITEM_BYTES, Limits, Usage};
 use self::process::{Process, Processes};
 pub use self::processed::ProcessedRecord;
@@ -82,6 +84,7 @@ pub struct Programs {
     recorder: Recorder,
     warm_up: WarmUp,
     faults: FaultSchedule,
+    client_faults: ClientFaults,
     limits: Limits,
     actions: Actions,
     java_setup: JavaSetup,
@@ -102,6 +105,7 @@ impl Programs {
             recorder: Recorder::new(&experiment),
             warm_up: WarmUp::default(),
             faults: FaultSchedule::default(),
+            client_faults: ClientFaults::default(),
             limits: Limits::default(),
             actions: Actions::default(),
             java_setup,
@@ -162,6 +166,7 @@ impl Programs {
     pub fn begin(&mut self, now: Instant, out: &mut Vec<Order>) {
         self.recorder.begin(now);
         self.faults.begin(&self.experiment);
+        self.client_faults = ClientFaults::new(&self.experiment, now);
         for (process, program) in self.processes.iter_mut().zip(&self.programs) {
             process.begin(program.is_some());
         }
@@ -206,6 +211,7 @@ impl Programs {
         for process in self.processes.iter_mut() {
             process.finish_due_tasks(now, &mut self.recorder);
         }
+        self.apply_client_faults(now, out);
         // One program may unblock another.
         loop {
             let before = self.lines_run();
@@ -234,6 +240,7 @@ impl Programs {
             self.declare_created_clients();
             self.limits.add_statement(client, is_endless);
             self.enforce_limits_since(baseline);
+            self.apply_client_faults(now, out);
         }
     }
 
@@ -258,7 +265,11 @@ impl Programs {
 
     /// When to call [`Programs::tick`] next.
     pub fn next_timeout(&self) -> Option<Instant> {
-        (0..self.programs.len()).filter_map(|client| self.timeout_of(client)).chain(self.processes.next_timeout()).min()
+        (0..self.programs.len())
+            .filter_map(|client| self.timeout_of(client))
+            .chain(self.processes.next_timeout())
+            .chain(self.client_faults.next_timeout(&self.experiment))
+            .min()
     }
 
     fn timeout_of(&self, client: usize) -> Option<Instant> {
@@ -296,7 +307,9 @@ impl Programs {
 
     /// Every program has ended or is in `repeat forever`, or one of them has failed.
     pub fn ended(&self) -> bool {
-        (self.begun().is_some() && (0..self.programs.len()).all(|client| self.is_done(client)))
+        (self.begun().is_some()
+            && !self.client_faults.awaits_restart()
+            && (0..self.programs.len()).all(|client| self.is_done(client)))
             || !self.measures().failures.is_empty()
     }
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::Operation;
 use super::limits::{ITEM_BYTES, LINE_BYTES, surplus};
 use super::processed::{add_record, no_records};
 use super::tally::Tally;
@@ -25,6 +26,8 @@ pub(crate) enum ProgramNote {
     Stopped(Option<Location>),
     /// It has created this client with these settings.
     Created { client: usize, config: BTreeMap<String, String> },
+    /// The line counts from 1 in its own file.
+    Operation { operation: Operation, line: Option<u32> },
 }
 
 #[derive(Debug, Clone, Default)]

@@ -77,6 +77,14 @@ impl WorkerPool {
         self.tasks.insert(index, Scheduled { task, thread, starts_at, finishes_at });
     }
 
+    /// For a Java program, which has its own threads: the task starts at once, and the pool grows as needed.
+    pub fn start(&mut self, now: Instant, task: Task, duration: Duration) {
+        if self.idle_at.iter().all(|at| *at > now) {
+            self.idle_at.push(now);
+        }
+        self.submit(now, task, duration);
+    }
+
     pub fn take_finished(&mut self, now: Instant) -> Option<Task> {
         (self.next_finish()? <= now).then(|| self.tasks.remove(0).task)
     }

@@ -27,6 +27,8 @@ pub(super) const ACTION_US_MAX: i64 = 6 * 3_600_000_000;
         | { kind: "setting"; target: Target; key: string; value: string }
         | { kind: "reconfigure"; client: string; key: string; value: string }
         | { kind: "frame-fault"; frame: string; fault: FrameFaultKind; spanUs: number }
+        | { kind: "frame-error"; frame: string; code: number }
+        | { kind: "program"; client: string; text: string }
         | Control"#)
 )]
 #[serde(tag = "kind", rename_all = "kebab-case")]
@@ -41,6 +43,10 @@ pub enum UserAction {
     /// Affects one frame: at the position if it is in flight, otherwise just after it was sent.
     #[serde(rename_all = "camelCase")]
     FrameFault { frame: String, fault: FrameFaultKind, span_us: u64 },
+    /// Makes a broker respond to one request with this error code, instead of handling it.
+    FrameError { frame: String, code: i16 },
+    /// Replaces the text of a client's Java program, from the start.
+    Program { client: String, text: String },
     /// Direct control, at the position. From then on the run has no end.
     #[serde(untagged)]
     Control(Control),
@@ -102,6 +108,11 @@ impl Entry {
 }
 
 impl UserAction {
+    /// Whether it reruns the experiment, instead of acting at a position.
+    pub(crate) fn is_from_start(&self) -> bool {
+        matches!(self, UserAction::Knob { .. } | UserAction::Setting { .. } | UserAction::Program { .. })
+    }
+
     pub(crate) fn client_setting(Setting { client, key, value }: Setting) -> UserAction {
         UserAction::Setting { target: Target::Client { name: client }, key, value }
     }

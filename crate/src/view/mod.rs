@@ -1,6 +1,7 @@
 //! What page and command line show: projections of a run, read-only, made when they are drawn.
 
 pub(crate) mod action;
+pub(crate) mod checker;
 pub(crate) mod explanation;
 mod fault;
 mod file_text;

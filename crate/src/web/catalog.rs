@@ -30,6 +30,7 @@ pub struct CompiledExperiment {
     title: Text,
     about: Text,
     narrated: bool,
+    is_exercise: bool,
     /// The lesson that offers this experiment as the value of a knob.
     twin_of: Option<String>,
     /// The large experiment of which this is a small version.
@@ -64,6 +65,7 @@ pub fn compile_catalog(sources: Ts<CatalogSources>) -> Result<Vec<Ts<CompiledExp
             title: lesson.title.clone(),
             about: lesson.about.clone(),
             narrated: !opened.presentation.steps.is_empty(),
+            is_exercise: opened.presentation.exercise.is_some(),
             twin_of: offered_by.map(|other| other.name.clone()),
             full_size: lesson.full_size.clone(),
             run_modes: opened.experiment.places.iter().map(|mode| mode.name().to_owned()).collect(),

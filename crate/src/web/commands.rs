@@ -1,4 +1,4 @@
-//! The exports for the npm package's `run`, `explain`, `list` and `new`. They block until the command has ended.
+//! The exports for the npm package's `run`, `explain`, `grade`, `list` and `new`. They block until the command has ended.
 
 use js_sys::Function;
 use serde::{Deserialize, Serialize};
@@ -11,6 +11,7 @@ use crate::experiment::{Lesson, Variant};
 use crate::java::Stream;
 use crate::message::{Argument, Language, Message};
 use crate::node::Duration;
+use crate::view::checker::grade::Grade;
 use crate::view::explanation::explain;
 use crate::view::java_run::{Conclusion, JavaOptions, JavaRun, check_arguments, compile_files, is_java_file};
 use crate::view::listing::{Listing, default_entry, is_path};
@@ -123,6 +124,25 @@ pub fn explain_command(
     output_to_js(match variants {
         Ok(variants) => explain(name, variants, language),
         Err(error) => error,
+    })
+}
+
+/// `file` is a path and its text. Without one, it prints the starter or the solution.
+#[wasm_bindgen(js_name = gradeCommand)]
+pub fn grade_command(
+    compiled: &[u8],
+    knobs: Ts<Knobs>,
+    file: Vec<String>,
+    is_solution: bool,
+    json: bool,
+    lang: &str,
+) -> Result<Ts<CommandOutput>> {
+    let (lesson, language) = (Lesson::from_bytes(compiled)?, language(lang));
+    let grade = chosen_variant(&lesson, &knobs.to_rust()?, language).map(|variant| Grade { variant, json, language });
+    output_to_js(match (grade, file.as_slice()) {
+        (Err(error), _) => error,
+        (Ok(grade), [path, text]) => grade.check(path, text),
+        (Ok(grade), _) => grade.listing(is_solution),
     })
 }
 

@@ -61,7 +61,11 @@ export function openExperiment(nameOrPath: string, options: { knob?: string[]; s
 export function loadExperiment(given: string, language: Language = "en"): Omit<Experiment, "session"> {
   loadEngine();
   const names = readCatalog().experiments.map(({ name }) => name);
-  if (names.includes(given)) return { compiled: readFileSync(join(packagedSite, "experiments", `${given}.bin`)) };
+  if (names.includes(given)) {
+    const compiled = readFileSync(join(packagedSite, "experiments", `${given}.bin`));
+    if (engine.hasJava(compiled)) loadJava();
+    return { compiled };
+  }
   if (!/[/\\.]/.test(given) && !existsSync(given)) {
     const lacksExtension = existsSync(`${given}.toml`);
     throw new UsageError((say) =>

@@ -7,7 +7,7 @@ import { isPathQuery, listCommand } from "../../pkg/steplog.js";
 import { readSources } from "./authoring-files.js";
 import { type Command, oneOf, parse } from "./command.js";
 import { fileAt } from "./experiment-file.js";
-import { loadEngine, loadExperiment } from "./experiment.js";
+import { loadEngine, loadExperiment, loadJava } from "./experiment.js";
 import { printOutput } from "./output.js";
 
 export const list: Command = {
@@ -24,6 +24,7 @@ Options:
     const { values, positionals } = parse(args, { options, native: ["json", "knob"], positionals: Infinity });
     const [query, lang] = [positionals.join(" "), oneOf("--lang", values.lang, ["en", "zh"])];
     loadEngine();
+    loadJava();
     const compiled = isPathQuery(query, existsSync(fileAt(query))) ? loadExperiment(query, lang).compiled : undefined;
     return printOutput(listCommand(readSources(), words, query, compiled, lang, process.stdout.isTTY));
   },

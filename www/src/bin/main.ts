@@ -10,6 +10,7 @@ import { broker } from "./broker.js";
 import { type Command, UsageError, didYouMean, needsNative } from "./command.js";
 import { explain } from "./explain.js";
 import { exportCommand } from "./export.js";
+import { grade } from "./grade.js";
 import { html } from "./html.js";
 import { lab } from "./lab.js";
 import { list } from "./list.js";
@@ -22,6 +23,7 @@ const HANDLERS: Record<string, Command> = {
   broker,
   explain,
   export: exportCommand,
+  grade,
   html,
   lab,
   list,

@@ -16,6 +16,7 @@ const en = {
   expectedSeed: (given: string) => `--seed ${given}: expected a whole number below 2^64`,
   expectedPair: (given: string, example: string) => `${given}: expected NAME=VALUE, e.g. ${example}`,
   expectedDuration: (given: string) => `${given}: expected a duration, e.g. 90s or 20min`,
+  expectedExerciseAndFile: "expected an exercise and a Java file, as in `steplog grade lose-no-order Billing.java`",
   expectedExperiment: (example: string) => `expected an experiment's name or file, e.g. \`${example}\``,
   noSuchExperiment: (name: string, hint: string) =>
     `there is no experiment \`${name}\`${hint}: see \`steplog list\`, or give the path of a file`,
@@ -45,6 +46,7 @@ const zh: CommandMessages = {
   expectedSeed: (given) => `--seed ${given}：应为小于 2^64 的非负整数`,
   expectedPair: (given, example) => `${given}：应为 NAME=VALUE，例如 ${example}`,
   expectedDuration: (given) => `${given}：应为时长，例如 90s 或 20min`,
+  expectedExerciseAndFile: "需要一个练习和一个 Java 文件，例如 `steplog grade lose-no-order Billing.java`",
   expectedExperiment: (example) => `缺少参数：实验的名称或文件，例如 \`${example}\``,
   noSuchExperiment: (name, hint) => `没有名为 \`${name}\` 的实验${hint}：请查看 \`steplog list\`，或给出文件的路径`,
   unreadable: (file, why) => `无法读取 ${file}：${why}`,

@@ -8,7 +8,7 @@ import zh from "../../../crate/src/native/cli/new/zh.toml";
 import * as engine from "../../pkg/steplog.js";
 import { readSchema, readSources } from "./authoring-files.js";
 import { type Command, oneOf, parse } from "./command.js";
-import { loadEngine } from "./experiment.js";
+import { loadEngine, loadJava } from "./experiment.js";
 import { printOutput } from "./output.js";
 
 export const newCommand: Command = {
@@ -27,6 +27,7 @@ Options:
     const [name = ""] = positionals;
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     loadEngine();
+    loadJava();
     return printOutput(
       engine.newCommand(readSources(), name, values.from, lang, { en, zh }[lang], readSchema(), create),
     );

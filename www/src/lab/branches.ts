@@ -33,6 +33,10 @@ export function actionText(action: UserAction, labelOf: LabelOf, language: Langu
         /\.([A-Z][A-Za-z]+)(?:_[^.]*|(\.at-?\d+))?\.\d+(\.response)*$/.exec(action.frame) ?? [];
       return text.faults[action.fault](time ? api : text.frame(api, response !== undefined));
     }
+    case "frame-error":
+      return text.injectedError(action.code);
+    case "program":
+      return text.editedProgram(labelOf(action.client));
     default:
       return action.kind;
   }

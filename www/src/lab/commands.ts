@@ -13,7 +13,9 @@ export type Details =
 export type Command =
   | { do: "move"; direction: 1 | -1 }
   | { do: "first" | "last" | "play-or-pause" | "change-speed" | "toggle-events" | "toggle-full-screen" | "close" }
-  | { do: "open-playground" | "leave-playground" }
+  /** `program` is a Java program to edit there. */
+  | { do: "open-playground"; program?: string }
+  | { do: "leave-playground" }
   | { do: "step"; step: number }
   | { do: "seek"; us: number }
   | { do: "seek-event"; event: number }

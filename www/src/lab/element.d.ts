@@ -24,6 +24,8 @@ export interface StepLabEventMap {
   "step-change": CustomEvent<LabStatus>;
   /** The reader has answered the prediction question. `choice` is an index from 0. */
   "step-answer": CustomEvent<{ choice: number }>;
+  /** The check of an exercise has ended. */
+  "step-verdict": CustomEvent<{ experiment: string; passed: boolean }>;
   /** The lab cannot be shown. */
   "step-error": CustomEvent<{ message: string }>;
 }

@@ -174,6 +174,7 @@ export class StepLab extends LitElement implements StepLabElement {
         { signal, changed, failed: this.#fail, whileLoading: (work) => this.#engine.during(work) },
       );
       if (!opened || signal.aborted) return;
+      if (opened.run.state.lesson.isExercise) return await this.#openPlayground(saved, link, signal);
       this.#linkProblem = link && { truncated: link.truncated, unread: opened.unread };
       const player: Player = new Player(opened.run, changed, () => this.#animatedView(player));
       player.chosenView = view;
@@ -223,9 +224,14 @@ export class StepLab extends LitElement implements StepLabElement {
     await Promise.all((this.#room.split ? tabs : [view]).map(loadView));
   }
 
-  async #openPlayground(saved: SavedWork, link: Link | undefined, signal: AbortSignal): Promise<void> {
+  async #openPlayground(
+    saved: SavedWork,
+    link: Link | undefined,
+    signal: AbortSignal,
+    program?: string,
+  ): Promise<void> {
     const opening = await this.#opening(saved, link);
-    if (!signal.aborted) this.playground = opening;
+    if (!signal.aborted) this.playground = { ...opening, program };
   }
 
   async #opening(saved: SavedWork, link: Link | undefined): Promise<Opening> {
@@ -315,7 +321,7 @@ export class StepLab extends LitElement implements StepLabElement {
     else if (command.do === "inspect-frame")
       await this.#open(player, { show: "frame", frame: command.frame }, command.anchor);
     else if (command.do === "close") this.#popover.close();
-    else if (command.do === "open-playground") await this.#continueInPlayground(player);
+    else if (command.do === "open-playground") await this.#continueInPlayground(player, command.program);
     else if (command.do === "toggle-full-screen") this.#room.toggleFullScreen();
     else if (command.do === "apply") await this.#apply(player, command);
     else {
@@ -348,13 +354,13 @@ export class StepLab extends LitElement implements StepLabElement {
     await this.#popover.open(new DetailsView(details, run, shared), anchor);
   }
 
-  async #continueInPlayground(player: Player): Promise<void> {
+  async #continueInPlayground(player: Player, program?: string): Promise<void> {
     if (player.run.replaying) return;
     await player.playback.stop();
     this.#popover.close();
     if (this.#room.fullScreen) this.#room.toggleFullScreen();
     const link = parseLink(playgroundParameters(this.#name, player.run, {}));
-    await this.#openPlayground(new SavedWork(this.#name, this.#openingLink), link, this.#loading.signal);
+    await this.#openPlayground(new SavedWork(this.#name, this.#openingLink), link, this.#loading.signal, program);
   }
 
   readonly #keydown = (event: KeyboardEvent): void => {

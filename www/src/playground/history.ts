@@ -57,6 +57,8 @@ export function actionText(action: UserAction, labelOf: LabelOf, language: Langu
       return of(targetText(action.target, labelOf, language), `${action.key}=${action.value}`);
     case "run-java":
       return of(labelOf(action.name), javaMessages[language].run);
+    case "add-instance":
+      return of(labelOf(action.of), javaMessages[language].instance(action.name));
     case "console":
       return `$ ${action.line}`;
     case "signal":

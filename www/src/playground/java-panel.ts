@@ -7,11 +7,13 @@ import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../custom-element.js";
-import type { CompileError, JavaCheck, Source } from "../engine/index.js";
+import type { CompileError, Failure, JavaCheck, Source } from "../engine/index.js";
 import { checkJava, completeJava } from "../engine/vocabulary.js";
 import { messageOf } from "../error-message.js";
 import type { SavedWork } from "../lab/saved-work.js";
+import { exerciseMessages } from "../messages/exercise.js";
 import { javaMessages } from "../messages/java.js";
+import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { shared } from "../theme.js";
 import "../views/java/process-view.js";
@@ -19,6 +21,8 @@ import { completeFiles, javaOutput, positionText, resultStyles } from "../views/
 import { ChangingButtons } from "./changing-buttons.js";
 import { CodeEditor, editorStyles, errorList, type ListedError } from "./code-editor.js";
 import { request } from "./commands.js";
+import { exerciseStyles, solutionView, verdictView } from "./exercise-results.js";
+import type { Exercise } from "./exercise.js";
 import { withInlineCode } from "./inline-code.js";
 import type { Button, JavaPrograms } from "./java-programs.js";
 import { outputBoxStyles, terminalStyles } from "./terminal-lines.js";
@@ -39,6 +43,8 @@ export class StepJavaPanel extends LitElement {
   @property({ attribute: false, hasChanged: () => true }) programs!: JavaPrograms;
   /** The program that is shown. It need not have been run. */
   @property() name = "";
+  /** Like `programs`, it changes in place. */
+  @property({ attribute: false }) exercise: Exercise | undefined;
   /** For a new program. */
   @property() topic = "";
   @property({ attribute: false }) saved!: SavedWork;
@@ -56,6 +62,7 @@ export class StepJavaPanel extends LitElement {
     outputBoxStyles,
     resultStyles,
     editorStyles,
+    exerciseStyles,
     css`
       :host {
         overflow: auto;
@@ -146,7 +153,7 @@ export class StepJavaPanel extends LitElement {
       syntax: java,
       complete: (context) => this.#completions(context),
       check: () => this.#diagnostics(checkJava(this.#sources)),
-      run: () => void this.#attempt(() => this.#start(false)),
+      run: () => void this.#attempt(() => (this.exercise ? this.#check(this.exercise) : this.#start(false))),
       changed: () => this.#keepDraft(),
     });
   }
@@ -213,6 +220,55 @@ export class StepJavaPanel extends LitElement {
     this.#keepDraft();
   }
 
+  /** Makes the editor's text the run's, and so that of its link. Undefined if it has errors. */
+  async #load(): Promise<string | undefined> {
+    const text = this.#compile()?.sources[0]?.text;
+    if (text !== undefined) await this.programs.load(this.name, text);
+    this.#keepDraft();
+    return text;
+  }
+
+  async #check(exercise: Exercise): Promise<void> {
+    const text = await this.#load();
+    if (text !== undefined) await exercise.check(text);
+  }
+
+  async #showFailure(text: string, failure: Failure): Promise<void> {
+    await this.programs.showFailure(this.name, text, failure);
+    this.#keepDraft();
+  }
+
+  async #share(): Promise<void> {
+    const isRun = this.#editor?.text === this.programs.process(this.name)?.files[0]?.text;
+    if (isRun || (await this.#load()) !== undefined)
+      request(this, { do: "menu", menu: { menu: "share" }, anchor: this });
+  }
+
+  async #toggleFiles(): Promise<void> {
+    const check = this.files ? undefined : this.#compile();
+    this.files = check && (await this.programs.completeFiles(this.name, check));
+  }
+
+  #replaceText(exercise: Exercise, text: string): void {
+    exercise.showsSolution = false;
+    this.programs.leaveSteps(this.name);
+    if (this.#editor) this.#editor.text = text;
+    request(this, { do: "panel", panel: "java" });
+  }
+
+  /** Check takes the place of Run as the main button. */
+  #exerciseActions(exercise: Exercise, stepped: string | undefined, button: Button): TemplateResult {
+    const { programs, name, language } = this;
+    const text = exerciseMessages[language];
+    const start = (steps: boolean): Promise<void> => this.#start(steps);
+    if (stepped !== undefined) return programs.buttons(stepped, start, button, language);
+    const plain: Button = (label, act) => button(label, act);
+    return html`${exercise.progress ? button(text.cancel, () => exercise.cancel()) : button(text.check, () => this.#check(exercise), "primary")}
+    ${programs.buttons(name, start, plain, language)}
+    ${button(html`<span title=${text.resetHint}>${text.reset}</span>`, () => this.#replaceText(exercise, exercise.view.starter), "link")}
+    ${button(labMessages[language].share, () => this.#share(), "link")}`;
+  }
+
   async #attempt(act: () => unknown): Promise<void> {
     try {
       await act();
@@ -222,35 +278,48 @@ export class StepJavaPanel extends LitElement {
   }
 
   override render(): TemplateResult {
-    const { programs, name, language, files } = this;
-    const [text, process] = [javaMessages[language], programs.process(name)];
-    const isStepped = process !== undefined && programs.isStepped(name);
+    const { programs, name, language, files, exercise } = this;
+    // A failing run may be about a second instance of the exercise's program.
+    const stepped = (exercise ? programs.names : [name]).find(
+      (one) => programs.isStepped(one) && programs.process(one),
+    );
+    const [text, process] = [javaMessages[language], programs.process(stepped ?? name)];
     const button: Button = (label, act, style = "") =>
       html`<button class=${style} @click=${this.#buttons.onClick(() => this.#attempt(act))}>${label}</button>`;
     const choose = ({ currentTarget: select }: Event): void => {
       if (select instanceof HTMLSelectElement) request(select, { do: "show-java", name: select.value });
     };
     const names = [...new Set([...programs.names, ...Object.keys(this.saved.javaDrafts), name])];
+    const covering = exercise?.showsSolution
+      ? solutionView(exercise, button, () => this.#replaceText(exercise, exercise.view.solution), language)
+      : files && completeFiles(files, language);
+    const editing = { text: this.#editor?.text, button, showRun: this.#showFailure.bind(this) };
+    const hasOutput = process && !(exercise && process.output.length === 0);
     return html`<div class="actions">
-        <select aria-label=${text.program} @change=${choose}>
-          ${names.map((other) => html`<option .selected=${other === name}>${other}</option>`)}
-        </select>
-        ${programs.buttons(name, (steps) => this.#start(steps), button, language)}
-        ${button(text.completeFile, () => (this.files = files ? undefined : this.#compile()?.files), "link")}
+        ${
+          exercise
+            ? this.#exerciseActions(exercise, stepped, button)
+            : html`<select aria-label=${text.program} @change=${choose}>
+                  ${names.map((other) => html`<option .selected=${other === name}>${other}</option>`)}
+                </select>
+                ${programs.buttons(name, (steps) => this.#start(steps), button, language)}`
+        }
+        ${button(text.completeFile, () => this.#toggleFiles(), "link")}
       </div>
-      ${files ? completeFiles(files, language) : nothing}
-      <div class="text" ?hidden=${isStepped || files !== undefined}></div>
+      ${exercise ? html`<div class="verdicts" role="status">${exercise.showsSolution ? nothing : verdictView(exercise, editing, language)}</div>` : nothing}
+      ${covering ?? nothing}
+      <div class="text" ?hidden=${stepped !== undefined || covering !== undefined}></div>
       ${
-        isStepped && !files
+        stepped !== undefined && !covering
           ? html`<step-java
               .process=${process}
-              .breakpoints=${programs.breakpoints(name)}
+              .breakpoints=${programs.breakpoints(stepped)}
               .language=${language}
             ></step-java>`
           : nothing
       }
       ${errorList(this.errors, this.#editor, language)}
-      ${!process || name in this.saved.javaDrafts ? html`<p class="interpreter">${text.draft}</p>` : nothing}
-      ${process ? javaOutput(process, programs.isPlaying, language) : html`<p class="interpreter">${text.interpreter}</p>`}`;
+      ${!exercise && (!process || name in this.saved.javaDrafts) ? html`<p class="interpreter">${text.draft}</p>` : nothing}
+      ${hasOutput ? javaOutput(process, programs.isPlaying, language) : html`<p class="interpreter">${text.interpreter}</p>`}`;
   }
 }

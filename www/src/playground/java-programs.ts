@@ -2,7 +2,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { JavaProcess, Location, Source } from "../engine/index.js";
+import type { Failure, JavaCheck, JavaProcess, JournalEntry, Location, Source } from "../engine/index.js";
 import { icon } from "../lab/icons.js";
 import type { RunState } from "../lab/run-state.js";
 import { javaMessages } from "../messages/java.js";
@@ -22,10 +22,12 @@ export type Button = (label: unknown, act: () => unknown, style?: string) => Tem
 export class JavaPrograms {
   readonly #run: LiveRun;
   readonly #changed: () => void;
+  readonly #rerunsDeclared: boolean;
   readonly #read = new Map<string, { state: RunState; withThreads: boolean; process: JavaProcess | undefined }>();
 
-  constructor(run: LiveRun, changed: () => void) {
+  constructor(run: LiveRun, changed: () => void, rerunsDeclared: boolean) {
     this.#run = run;
+    this.#rerunsDeclared = rerunsDeclared;
     this.#changed = changed;
   }
 
@@ -48,9 +50,44 @@ export class JavaPrograms {
     return process;
   }
 
+  /** In a lesson or an exercise, its own programs run from t = 0, so that they meet its records and faults. */
+  reruns(name: string): boolean {
+    const isAdded = ({ action }: JournalEntry): boolean =>
+      (action.kind === "run-java" || action.kind === "add-instance") && action.name === name;
+    return this.#rerunsDeclared && this.names.includes(name) && !this.#run.journal.some(isAdded);
+  }
+
+  /** Pauses at t = 0 of a run in which a declared program has this text. */
+  load(name: string, text: string): Promise<void> {
+    this.#run.breakpoints.clear();
+    return this.#run.openLink(this.#run.session.programActions(name, text));
+  }
+
+  /** Pauses right before the last fault of a run that a check has found. */
+  async showFailure(name: string, text: string, { actions, program, us, event }: Failure): Promise<void> {
+    const run = this.#run;
+    run.breakpoints.clear();
+    await run.openLink([...run.session.programActions(name, text), ...actions], us);
+    if (event !== undefined) await run.seekEvent(event);
+    this.showSteps(program);
+  }
+
+  /** The files for a JVM, with the settings of a declared program. */
+  async completeFiles(name: string, check: JavaCheck): Promise<Source[]> {
+    if (!this.reruns(name)) return check.files;
+    await this.load(name, check.sources[0]?.text ?? "");
+    return this.#run.session.checkJava(name)?.files ?? [];
+  }
+
   /** Replaces a program of that name. With `steps`, it pauses before its first line. */
   async start(name: string, files: Source[], steps: boolean): Promise<void> {
     const run = this.#run;
+    if (this.reruns(name)) {
+      await this.load(name, files[0]?.text ?? "");
+      if (!steps) return this.resume();
+      this.showSteps(name);
+      return run.stepProgram(name, "first");
+    }
     const isSame = JSON.stringify(this.process(name)?.files) === JSON.stringify(files);
     if (!isSame || !steps) run.breakpoints.delete(name);
     const plays = !steps && !this.#isHeld;
@@ -94,7 +131,9 @@ export class JavaPrograms {
   }
 
   leaveSteps(name: string): void {
-    if (this.#run.breakpoints.delete(name)) this.resume();
+    if (!this.#run.breakpoints.delete(name)) return;
+    if (this.reruns(name)) this.#changed();
+    else this.resume();
   }
 
   breakpoints(name: string): Breakpoints {
@@ -112,7 +151,7 @@ export class JavaPrograms {
     const [text, run, process] = [javaMessages[language], this.#run, this.process(name)];
     const stopLabel = process?.state.kind === "stopping" ? text.kill : text.stop;
     if (!process || !this.isStepped(name))
-      return isAlive(process)
+      return isAlive(process) && !this.reruns(name)
         ? html`${button(stopLabel, () => this.stop(name), "primary")}
           ${button(text.stepThrough, () => this.showSteps(name))}
           ${run.playing ? nothing : button(text.resume, () => this.resume())}
@@ -123,7 +162,7 @@ export class JavaPrograms {
     return html`${isAlive(process) ? button(text.step, step("next"), "primary") : button(text.stepThrough, () => start(true), "primary")}
     ${button(text.stepBack, step("previous"))}
     ${isAlive(process) ? button(run.playing ? text.pause : text.resume, run.playing ? pause : () => this.resume()) : nothing}
-    ${button(text.leave, () => this.leaveSteps(name), "link")}`;
+    ${button(this.reruns(name) ? text.edit : text.leave, () => this.leaveSteps(name), "link")}`;
   }
 }
 

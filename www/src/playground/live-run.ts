@@ -213,11 +213,14 @@ export class LiveRun implements OpenRun {
     });
   }
 
-  /** Starts a branch with a link's actions, at t = 0. */
-  openLink(actions: string[]): Promise<void> {
-    return this.#enqueue(() => {
+  /** Starts a branch with a link's actions. */
+  openLink(actions: string[], us = 0): Promise<void> {
+    this.pause();
+    return this.#enqueue(async () => {
       this.session.openLink(actions);
-      return this.#reach(0, false);
+      this.problem = undefined;
+      await this.#reach(us, false);
+      if (!this.closed) this.#listener.acted?.();
     });
   }
 

@@ -65,6 +65,9 @@ export const playgroundStyles = css`
     flex: 1.4;
     border-right: 1px solid var(--_line);
   }
+  :host([exercise]) .pane.picture {
+    flex: 1;
+  }
   .stage.enlarged .pane.picture {
     display: none;
   }
@@ -445,6 +448,16 @@ export const playgroundStyles = css`
     .pane.picture {
       flex: 1.9;
       border-right: 0;
+    }
+    /* The code follows its task. */
+    :host([exercise]) .pane:not(.picture) {
+      flex: 1.3;
+      order: 0;
+      border-bottom: 1px solid var(--_line);
+      border-radius: 0;
+    }
+    :host([exercise]) :is(.pane.picture, .lab > .notice, .lab > .clock) {
+      order: 1;
     }
   }
   @container lab (max-width: 560px) {

@@ -5,7 +5,7 @@ import { property, state } from "lit/decorators.js";
 
 import { caption } from "../captions.js";
 import { customElement } from "../custom-element.js";
-import { loadCodecs, type Scene } from "../engine/index.js";
+import { loadCodecs, type Scene, type Verdict } from "../engine/index.js";
 import { nextTask } from "../engine/scheduler.js";
 import { messageOf } from "../error-message.js";
 import type { Subject } from "../export/subject.js";
@@ -24,12 +24,13 @@ import { Blocks, type BlockListener, type BlockRun } from "./blocks.js";
 import { CHALLENGE_PREFIX, ChallengeBanner, challengeStyles } from "./challenge.js";
 import type { PlaygroundCommand } from "./commands.js";
 import { controllerWait } from "./controller-wait.js";
+import { Exercise } from "./exercise.js";
 import { freeName } from "./forms.js";
 import { historyPanel } from "./history.js";
 import { JavaPrograms } from "./java-programs.js";
 import { LiveRun } from "./live-run.js";
 import { loadStoredOpening } from "./opening-picture.js";
-import { PANEL_MODULES } from "./panels.js";
+import { PANEL_MODULES, type Panels } from "./panels.js";
 import { scenarioMenu } from "./scenario-menus.js";
 import { compressFile, decompressFile, downloadExperiment, openScenario } from "./scenario.js";
 import type { Base, Opening, Scenario } from "./scenario.js";
@@ -51,7 +52,8 @@ export interface JavaWatcher {
 @customElement("step-playground")
 export class StepPlayground extends Viewer<LiveRun> {
   @property({ attribute: false }) opening!: Opening;
-  @state() private open: { run: LiveRun; scenario: Scenario; java: JavaPrograms } | undefined;
+  @state() private open:
+    { run: LiveRun; scenario: Scenario; java: JavaPrograms; exercise: Exercise | undefined } | undefined;
   /** Shown until the first run has opened. */
   @state() private storedOpening: StoredOpening | undefined;
   /** The Java program in the panel. */
@@ -181,8 +183,10 @@ export class StepPlayground extends Viewer<LiveRun> {
         progressed: (fraction) => this.showProgress(fraction),
       });
       if (!signal.aborted) await goToStart(run, opening, base !== undefined);
+      if (signal.aborted) return cancel();
       // A command may need a codec at any time. The first render gets a task of its own.
-      await Promise.all([loadCodecs(), nextTask()]);
+      const showsJava = run.state.lesson.isExercise || opening.program !== undefined;
+      await Promise.all([loadCodecs(), nextTask(), showsJava && PANEL_MODULES.java?.()]);
       if (signal.aborted) return cancel();
       // The banner links to the next challenge, and works without that link.
       if (run.state.lesson.name.startsWith(CHALLENGE_PREFIX)) this.catalog = await loadCatalog().catch(() => undefined);
@@ -204,9 +208,16 @@ export class StepPlayground extends Viewer<LiveRun> {
     const isFirst = !this.open;
     this.dialog.close();
     this.open?.run.close();
-    this.open = { run, scenario, java: new JavaPrograms(run, () => this.requestUpdate()) };
-    this.shownJava = undefined;
-    if (this.panel === "java") this.panel = "console";
+    const [changed, view] = [(): void => this.requestUpdate(), run.session.exercise()];
+    const checked = ({ failure }: Verdict): void =>
+      this.#emit("step-verdict", { experiment: run.state.lesson.name, passed: failure === undefined });
+    const exercise = view && new Exercise(view, run, { changed, checked });
+    const rerunsDeclared = exercise !== undefined || (this.opening.isLesson && !isNew);
+    this.open = { run, scenario, java: new JavaPrograms(run, changed, rerunsDeclared), exercise };
+    this.shownJava = view?.program ?? (isNew ? undefined : this.opening.program);
+    if (this.shownJava !== undefined) this.panel = "java";
+    else if (this.panel === "java") this.panel = "console";
+    this.toggleAttribute("exercise", exercise !== undefined);
     [this.failure, this.shownTopic, this.drawer] = ["", "", new Drawer({ mayTileFollowers: true })];
     this.#blocks.end();
     [this.#challenge, this.#blocks] = [new ChallengeBanner(), new Blocks()];
@@ -221,7 +232,7 @@ export class StepPlayground extends Viewer<LiveRun> {
           : run.state.lesson.warnings.map((warning) => text.warning(warning[this.language])).join("\n");
     // A link or a lesson shows one instant, and a timed challenge would fail by itself, so time waits for the reader.
     const isInstant = !isNew && link !== undefined && saved.link?.text !== link.text;
-    const waits = isInstant || run.session.challenge()?.timed;
+    const waits = isInstant || exercise !== undefined || run.session.challenge()?.timed;
     if (!waits && !prefersReducedMotion()) run.play();
     if (isNew) {
       saved.draft = "";
@@ -330,12 +341,10 @@ export class StepPlayground extends Viewer<LiveRun> {
   /** The solution is a branch, so the reader's own attempt stays in the history. */
   async #playSolution(run: LiveRun, actions: string[]): Promise<void> {
     if (run.progress !== undefined) return;
-    run.pause();
     this.drawer.closeGap();
     await run.openLink(actions);
     this.notice = run.unapplied.length > 0 ? labMessages[this.language].linkUnapplied(run.unapplied) : "";
     this.panel = "history";
-    this.#acted();
     run.play();
   }
 
@@ -383,7 +392,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   protected override parts(run: LiveRun, scene: Scene): Parts {
     const { language, catalog } = this;
     const text = playgroundMessages[language];
-    const { lesson, timeline } = run.state;
+    const [{ lesson, timeline }, exercise] = [run.state, this.open?.exercise];
     this.#slowMotion.follow(run, scene);
     const editor = (): TemplateResult =>
       html`<step-editor
@@ -392,33 +401,42 @@ export class StepPlayground extends Viewer<LiveRun> {
         .saved=${this.opening.saved}
         .language=${language}
       ></step-editor>`;
-    const javaName = this.shownJava ?? this.java?.names[0] ?? Object.keys(this.opening.saved.javaDrafts)[0];
+    const javaName =
+      exercise?.view.program ?? this.shownJava ?? this.java?.names[0] ?? Object.keys(this.opening.saved.javaDrafts)[0];
     const java = (): TemplateResult =>
       html`<step-java-panel
         .programs=${this.java}
+        .exercise=${exercise}
         .name=${javaName}
         .topic=${run.controls.topics[0]?.name ?? ""}
         .saved=${this.opening.saved}
         .language=${language}
       ></step-java-panel>`;
-    const labels = { ...(javaName !== undefined && { java: javaMessages[language].panel }), ...text.panels };
+    const labels: Panels["labels"] = {
+      ...(javaName !== undefined && { java: javaMessages[language].panel }),
+      ...text.panels,
+    };
+    // The file would hold the solution, and cannot express a check.
+    if (exercise) delete labels.editor;
     return {
       heading: html`<h2 id="title">${lesson.title[language]}</h2>
         ${
-          this.opening.isLesson
+          this.opening.isLesson && !exercise
             ? html`<button class="link" @click=${raises({ do: "leave-playground" })}>
                 ${labMessages[language].lessonMode}
               </button>`
             : nothing
         }`,
-      bars: html`${toolbar(run, this.shownTopic, language)} ${this.#challenge.render(run, catalog, language)}`,
+      bars:
+        exercise?.banner(language) ??
+        html`${toolbar(run, this.shownTopic, language)} ${this.#challenge.render(run, catalog, language)}`,
       // A lesson's counters describe its script, and leave out what the reader sends.
       counters: scene.counters.length > 0 && run.session.challenge() ? scene.counters : [],
       activity: this.#challenge.isSolved
         ? text.challenge.solved
         : run.journal.length > 0
           ? caption(run.marks, timeline, language)
-          : run.session.challenge()
+          : exercise || run.session.challenge()
             ? ""
             : text.hint,
       panels: { labels, own: { editor, java, history: () => historyPanel(run, text.historyHint, language) } },

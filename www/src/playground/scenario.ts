@@ -22,6 +22,8 @@ export interface Opening {
   isLesson: boolean;
   /** Whether it opens after its programs have run, unless a link or the file says when. */
   runsProgramsFirst: boolean;
+  /** A Java program to show in the editor. */
+  program?: string | undefined;
   /** For a copy of a lesson: the event at which its programs and faults stop. */
   stopsAtEvent?: number;
 }

@@ -15,6 +15,7 @@ export interface Entry {
   title: Text;
   about: Text;
   narrated: boolean;
+  isExercise: boolean;
   /** The lesson that offers this experiment as the value of a knob. */
   twinOf: string | null;
   /** The lesson whose full-size run this is. */

@@ -1,4 +1,4 @@
-// Remembers which lessons the reader has finished. Only the site's own pages do this: the elements store nothing.
+// Remembers which lessons and exercises the reader has finished. Only the site's own pages do this: the elements store nothing.
 
 import type { StepLabElement } from "../lab/element.js";
 import { readStored, store } from "../storage.js";
@@ -10,14 +10,17 @@ export function trackProgress(show: (finished: string[]) => void): void {
   // Without storage, progress lasts until the reader leaves the page.
   const finishedHere = new Set<string>();
   const finished = (): string[] => [...new Set([...readStored(KEY).split("\n"), ...finishedHere])].filter(Boolean);
-  document.addEventListener("step-change", (event) => {
-    const { experiment, step, stepCount } = event.detail;
-    const lab = event.composedPath()[0] as StepLabElement;
-    if (step !== stepCount || lab.autoplay) return;
+  const finish = (experiment: string): void => {
     finishedHere.add(experiment);
     store(KEY, finished().join("\n"));
     show(finished());
+  };
+  document.addEventListener("step-change", (event) => {
+    const { experiment, step, stepCount } = event.detail;
+    const lab = event.composedPath()[0] as StepLabElement;
+    if (step === stepCount && !lab.autoplay) finish(experiment);
   });
+  document.addEventListener("step-verdict", ({ detail }) => detail.passed && finish(detail.experiment));
   // In another tab, or in the page from which the reader comes back.
   for (const type of ["storage", "pageshow"]) addEventListener(type, () => show(finished()));
   show(finished());

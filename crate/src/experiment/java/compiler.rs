@@ -6,9 +6,9 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::customs::customs;
+use super::customs::{Runtime, customs};
 use crate::experiment::ClientKind;
-use crate::java::{Bytecode, CompileError, Completion, Library, Source};
+use crate::java::{Bytecode, CompileError, Completion, Library, Outline, Source};
 use crate::message::{Message, message};
 use crate::ordered::BTreeMap;
 
@@ -36,7 +36,7 @@ pub(crate) struct Compilation {
     pub code: Option<Arc<Bytecode>>,
     /// Each listing as a file that javac accepts.
     pub files: Vec<Source>,
-    takes_config: bool,
+    pub(super) takes_config: bool,
 }
 
 fn with_library<T>(read: impl FnOnce(&Library) -> T) -> Result<T, Message> {
@@ -50,7 +50,7 @@ fn with_library<T>(read: impl FnOnce(&Library) -> T) -> Result<T, Message> {
     })
 }
 
-fn at_start(message: Message) -> Vec<CompileError> {
+pub(super) fn at_start(message: Message) -> Vec<CompileError> {
     vec![CompileError { source: 0, line: 1, column: 1, message, correction: None }]
 }
 
@@ -62,8 +62,10 @@ pub(crate) fn compile(files: &[Source], config: &Config) -> Compiled {
     if let Some(compiled) = cached {
         return compiled;
     }
-    let takes_config = Cell::new(false);
-    let compiled = with_library(|library| library.compile(files, &|outline| customs(outline, config, &takes_config)));
+    let takes_config = &Cell::new(false);
+    let customs = |runtime| move |outline: &Outline<'_>| customs(outline, config, takes_config, runtime);
+    let compiled =
+        with_library(|library| library.compile(files, &customs(Runtime::Interpreter), &customs(Runtime::Jvm)));
     let compiled = compiled.map_err(at_start)?.map(|compiled| {
         let (code, takes_config) = (compiled.code.map(Arc::new), takes_config.get());
         Arc::new(Compilation { code, files: compiled.files, takes_config })
@@ -92,7 +94,9 @@ pub(crate) fn kind_of(code: &Bytecode) -> ClientKind {
 /// What an editor offers at a UTF-16 offset of the first file.
 pub(crate) fn completions(files: &[Source], offset: usize) -> Vec<Completion> {
     let (config, takes_config) = (Config::new(), Cell::default());
-    let found = with_library(|library| library.complete(files, &|of| customs(of, &config, &takes_config), offset));
+    let found = with_library(|library| {
+        library.complete(files, &|of| customs(of, &config, &takes_config, Runtime::Interpreter), offset)
+    });
     found.unwrap_or_default()
 }
 

@@ -20,9 +20,22 @@ const PROPERTIES: &str = r#"static Properties customaryProperties() {
 
 type Config = BTreeMap<String, String>;
 
+/// The interpreter records a program's effects. On a JVM they are only printed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Runtime {
+    Interpreter,
+    Jvm,
+}
+
 const HANDLE: &str = r#"static void handle(ConsumerRecord<?, ?> record) {
-    System.out.println(record.topic() + "-" + record.partition() + "@" + record.offset() + " " + record.value());
+    EFFECTSystem.out.println(record.topic() + "-" + record.partition() + "@" + record.offset() + " " + record.value());
 }"#;
+
+/// The native method that the interpreter's `handle` calls.
+pub(crate) const HANDLE_METHOD: &str = "startHandling";
+
+const DATABASE: &str = "static final steplog.app.Database db = new steplog.app.Database();";
+const JVM_DATABASE: &str = include_str!("Database.java");
 
 /// Ctrl-C ends the loop, and leaves `main` time to close its clients.
 const SHUTDOWN_HOOK: &str = r#"static {
@@ -42,7 +55,7 @@ const PREFERRED: &[&str] =
     &["org.apache.kafka.clients.consumer.Consumer", "org.apache.kafka.common.errors.TimeoutException"];
 
 /// `config` is added to `props`, and `takes_config` is set if the fragment uses those.
-pub(super) fn customs(fragment: &Outline<'_>, config: &Config, takes_config: &Cell<bool>) -> Context {
+pub(super) fn customs(fragment: &Outline<'_>, config: &Config, takes_config: &Cell<bool>, runtime: Runtime) -> Context {
     let mut context = Context { preferred: PREFERRED.to_vec(), ..Context::default() };
     if fragment.needs("props") {
         context.members.push("static Properties props = customaryProperties();".to_owned());
@@ -79,7 +92,13 @@ pub(super) fn customs(fragment: &Outline<'_>, config: &Config, takes_config: &Ce
         context.members.push(format!("{declaration}\n{}", SHUTDOWN_HOOK.replace("STOP", stop)));
     }
     if fragment.needs("handle") {
-        context.members.push(HANDLE.to_owned());
+        let effect = if runtime == Runtime::Interpreter { "steplog.app.Handler.handle(record); " } else { "" };
+        context.members.push(HANDLE.replace("EFFECT", effect));
+    }
+    if fragment.needs("db") {
+        context
+            .members
+            .push(if runtime == Runtime::Interpreter { DATABASE } else { JVM_DATABASE.trim_end() }.to_owned());
     }
     context
 }

@@ -3,11 +3,17 @@
 mod compiler;
 mod customs;
 
+use self::compiler::at_start;
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use self::compiler::library_classes;
 pub(crate) use self::compiler::{Compilation, compile, completions, executable, kind_of};
+pub(crate) use self::customs::HANDLE_METHOD;
 use super::Experiment;
-use crate::script::program::{JavaListing, JavaProgram, Surroundings};
+use crate::java::CompileError;
+use crate::message::message;
+use crate::script::program::{JavaListing, JavaProgram, Program, Surroundings};
+
+const NO_OPERATION: &str = "\nThread.yield();";
 
 impl Experiment {
     /// A client's script in Java. `None` for an unknown client, a raw client, or a client without a script.
@@ -28,6 +34,27 @@ impl Experiment {
     /// `None` unless the client's program is written in Java.
     pub(crate) fn java_program(&self, client: &str) -> Option<&JavaProgram> {
         self.program_of(client)?.java_source()
+    }
+
+    /// Replaces the text of a client's Java program. A text without statements does nothing.
+    pub(crate) fn replace_java(&mut self, client: &str, text: &str) -> Result<(), Vec<CompileError>> {
+        let config = self.clients.iter_mut().find(|known| known.name == client).map(|known| &mut known.config);
+        let program = self.programs.iter_mut().find(|program| program.client == client);
+        let Some((config, (mut java, program))) =
+            config.zip(program.and_then(|it| Some((it.java_source()?.clone(), it))))
+        else {
+            return Err(at_start(message!("control-not-java", name = client)));
+        };
+        text.clone_into(&mut java.files[0].text);
+        if compile(&java.files, config)?.code.is_none() {
+            java.files[0].setup += NO_OPERATION;
+        }
+        if !compile(&java.files, config)?.takes_config {
+            config.clear();
+        }
+        executable(&java.files, config)?;
+        *program = Program { kept: std::mem::take(&mut program.kept), ..java.into_program(client) };
+        Ok(())
     }
 
     pub(crate) fn has_java(&self) -> bool {

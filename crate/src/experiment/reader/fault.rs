@@ -13,6 +13,7 @@ use crate::message::message;
 use crate::node::Duration;
 use crate::script::Names;
 use crate::script::expression::{self, Expr};
+use crate::script::program::Program;
 use crate::sim::{FrameAction, Verb};
 use crate::wire::api;
 
@@ -42,8 +43,17 @@ const KINDS: [(&str, Kind); 8] = [
 const ACTIONS: [Verb; 4] = [Verb::Hold, Verb::CutBefore, Verb::CutAfter, Verb::SendAgain];
 
 impl<'a> Reader<'a> {
-    pub(super) fn fault(&self, mut section: Section<'a>, names: &Names<'_>, nodes: &[ServerNode]) -> Read<Fault> {
+    pub(super) fn fault(
+        &self,
+        mut section: Section<'a>,
+        names: &Names<'_>,
+        nodes: &[ServerNode],
+        programs: &[Program],
+    ) -> Read<Fault> {
         let (begins, what) = match section.word("kind", &KINDS)? {
+            Kind::Down(_) if section.has("client") && !section.has("node") => {
+                self.client_fault(&mut section, names, programs)?
+            }
             Kind::Frame => self.frame_fault(&mut section, names, nodes)?,
             Kind::CutLink => {
                 let between = self.link(&mut section, names)?;
@@ -79,6 +89,26 @@ impl<'a> Reader<'a> {
         };
         section.finish();
         Ok(Fault { begins, what })
+    }
+
+    fn client_fault(
+        &self,
+        section: &mut Section<'a>,
+        names: &Names<'_>,
+        programs: &[Program],
+    ) -> Read<(When, FaultKind)> {
+        let (kind, client) = (section.text("kind")?, section.text("client")?);
+        check_exists(self.source, &Party::Client(client.value.to_owned()), client.byte, names)?;
+        let is_java = programs.iter().any(|program| program.client == client.value && program.java_source().is_some());
+        if kind.value != Verb::Kill.name() || !is_java {
+            return Err(self
+                .source
+                .error_at(if is_java { kind.byte } else { client.byte }, message!("file-client-fault")));
+        }
+        let (begins, delay) =
+            (self.when(section, None, names)?, section.duration("delay", Some(Duration::ZERO))?.value);
+        let restart = self.restart(section, &begins, &StopMode::Shutdown, names)?.map(|restart| restart.when);
+        Ok((begins, FaultKind::KillClient { client: client.value.to_owned(), delay, restart }))
     }
 
     /// A node's id, or an expression that gives one.

@@ -2,23 +2,31 @@
 
 use super::section::Section;
 use super::source::{At, Source};
-use crate::experiment::java::{executable, kind_of};
+use crate::experiment::java::{HANDLE_METHOD, executable, kind_of};
 use crate::experiment::{Client, ClientKind};
 use crate::java::{self, CompileError};
 use crate::message::message;
 use crate::node::Duration;
-use crate::script::program::{JavaProgram, Program};
+use crate::script::QueryKind;
+use crate::script::program::{HANDLED, JavaProgram, Program};
 use crate::script::syntax::ParseError;
 
-const DEPENDENT_KEYS: [&str; 4] = ["setup", "classes", "start_at", "stop_at"];
+const DEPENDENT_KEYS: [&str; 7] = ["setup", "classes", "start_at", "stop_at", "endless", "processing", "tables"];
 
 /// `None` if the client has no `java`. `client` is absent if its name or kind is invalid.
 pub(super) fn read<'a>(source: Source<'a>, section: &mut Section<'a>, client: Option<&Client>) -> Option<Program> {
-    let listing = section.given("java", Section::text);
+    let listing =
+        section.given(
+            "java",
+            |section, key| if section.is_text(key) { Ok(vec![section.text(key)?]) } else { section.texts(key) },
+        );
     let setup = section.given("setup", Section::text);
     let classes = section.given("classes", Section::texts).unwrap_or_default();
     let mut instant = |key| section.given(key, |section, key| section.duration(key, None)).map(|at| at.value);
     let (start_at, stop_at) = (instant("start_at").unwrap_or(Duration::ZERO), instant("stop_at"));
+    let is_endless = section.given("endless", |section, key| section.truth(key, false)).unwrap_or_default();
+    let processing = section.given("processing", Section::one_or_more_durations).unwrap_or_default();
+    let tables = section.given("tables", Section::one_or_more_texts).unwrap_or_default();
     if !section.has("java") {
         for key in DEPENDENT_KEYS.into_iter().filter(|key| section.has(key)) {
             source.report_at(section.byte_of(key), message!("file-needs-java", key));
@@ -28,28 +36,48 @@ pub(super) fn read<'a>(source: Source<'a>, section: &mut Section<'a>, client: Op
     } else if stop_at.is_some_and(|stop_at| stop_at <= start_at) {
         source.report_at(section.byte_of("stop_at"), message!("file-java-stops-early"));
     }
-    let (listing, client) = (listing?, client?);
-    let file = |text: &At<&str>, setup| java::Source::new(format!("{}.java", client.name), text.value, setup);
-    let mut files = vec![file(&listing, setup.map_or("", |setup| setup.value))];
-    files.extend(classes.iter().map(|class| file(class, "")));
+    let (parts, client) = (listing?, client?);
+    let file = |text: &str, setup| java::Source::new(format!("{}.java", client.name), text, setup);
+    let mut files =
+        vec![file(&parts.iter().map(|part| part.value).collect::<String>(), setup.map_or("", |setup| setup.value))];
+    files.extend(classes.iter().map(|class| file(class.value, "")));
+    let mut kept = Vec::new();
     match executable(&files, &client.config) {
         Ok(code) if !can_be_drawn_as(kind_of(&code), client.kind) => {
             let message = message!("file-java-kind", kind = client.kind.name(), found = kind_of(&code).name());
             source.report_at(section.byte_of("kind"), message);
         }
-        Ok(_) => {}
+        Ok(code) => kept.extend(code.calls_host(HANDLE_METHOD).then(|| (HANDLED.to_owned(), QueryKind::Records))),
         Err(errors) => {
             for CompileError { source: index, line, column, message, .. } in errors {
-                let text = index.checked_sub(1).and_then(|index| classes.get(index)).copied().unwrap_or(listing);
-                let (text, line) = match (setup, files[index].line_in_setup(line)) {
-                    (Some(setup), Some(line)) => (setup, line),
-                    _ => (text, line),
+                let located = match index.checked_sub(1) {
+                    Some(class) => classes.get(class).map(|class| (*class, line)),
+                    None => setup.zip(files[0].line_in_setup(line)).or_else(|| part_with(&parts, line)),
+                };
+                let Some((text, line)) = located else {
+                    source.report_at(section.byte_of("java"), message);
+                    continue;
                 };
                 source.report(source.inside(text, &ParseError { line, column, message }));
             }
         }
     }
-    Some(JavaProgram { files, start_at, stop_at }.into_program(&client.name))
+    Some(Program {
+        kept,
+        ..JavaProgram { files, start_at, stop_at, is_endless, processing, tables }.into_program(&client.name)
+    })
+}
+
+/// The part of a listing in which a line ends, and the line's number there.
+fn part_with<'a>(parts: &[At<&'a str>], mut line: u32) -> Option<(At<&'a str>, u32)> {
+    let (last, earlier) = parts.split_last()?;
+    for part in earlier {
+        match line.checked_sub(part.value.matches('\n').count() as u32) {
+            Some(rest @ 1..) => line = rest,
+            _ => return Some((*part, line)),
+        }
+    }
+    Some((*last, line))
 }
 
 /// A program that consumes and produces may be declared as either.

@@ -9,6 +9,7 @@ mod cluster;
 mod console;
 pub(crate) mod editor;
 mod error;
+mod exercise;
 mod fact;
 mod fault;
 mod java;
@@ -45,7 +46,7 @@ use crate::script::Names;
 use crate::sorting::SharedSort;
 
 /// The top-level keys that describe the lesson. All others describe the scenario, which a twin replaces.
-const LESSON_KEYS: [&str; 8] = ["lesson", "knob", "counter", "bar", "step", "challenge", "console", "twin"];
+const LESSON_KEYS: [&str; 9] = ["lesson", "knob", "counter", "bar", "step", "challenge", "exercise", "console", "twin"];
 
 /// The built-in experiments that a file can refer to.
 #[derive(Clone, Copy)]

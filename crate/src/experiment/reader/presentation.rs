@@ -1,11 +1,11 @@
-//! `[lesson]`, `[[counter]]`, `[[bar]]`, `[[step]]`, `[challenge]` and `[console]` → [`Presentation`].
+//! `[lesson]`, `[[counter]]`, `[[bar]]`, `[[step]]`, `[challenge]`, `[exercise]` and `[console]` → [`Presentation`].
 
 use std::ops::RangeInclusive;
 
 use super::scenario::both;
 use super::section::{Node, Section, literal, must_be, quoted};
 use super::source::{At, Read, Source};
-use super::{console, fault, narration};
+use super::{console, exercise, fault, narration};
 use crate::experiment::{
     Anchor, Bar, CellText, Challenge, Choice, Counter, Detail, Experiment, FilesFocus, FrameFocus, Knob, Narration,
     NarrationStep, Prediction, Presentation, Tab,
@@ -78,6 +78,8 @@ pub(super) fn read(
     presentation.bars = bars.filter_map(|bar| source.recover(reader.bar(bar))).collect();
     presentation.steps = reader.steps(root.sections("step", "[[step]]"));
     presentation.challenge = root.given("challenge", |root, key| reader.challenge(root.section(key, "[challenge]")?));
+    presentation.exercise =
+        root.given("exercise", |root, key| exercise::read(root.section(key, "[exercise]")?, experiment));
     let console = root.given("console", |root, key| console::read(root.section(key, "[console]")?));
     presentation.console = console.unwrap_or_default();
     (presentation, full_size)

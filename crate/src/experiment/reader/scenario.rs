@@ -15,9 +15,9 @@ use crate::experiment::{
 use crate::message::{Language, message};
 use crate::node::Duration;
 use crate::ordered::BTreeMap;
-use crate::script::Names;
 use crate::script::expression::Expr;
 use crate::script::program::{self, Program};
+use crate::script::{Names, QueryKind};
 use crate::sim::LinkSpec;
 use crate::wire::api;
 
@@ -110,12 +110,15 @@ impl<'a> Reader<'a> {
         };
         clients.programs.iter().for_each(|(_, text)| names.declare(text.value));
         let (mut programs, texts) = self.programs(&clients, &names);
+        if clients.java.iter().any(Program::handles_records) {
+            names.kept.push((program::HANDLED, QueryKind::Records));
+        }
         programs.extend(clients.java);
         names.answers = programs.iter().flat_map(|program| &program.answers).map(String::as_str).collect();
         names.tables.extend(programs.iter().flat_map(|program| &program.tables).map(String::as_str));
         let faults = faults.into_iter().filter_map(|section| {
             let byte = section.byte;
-            let fault = self.source.recover(self.fault(section, &names, &cluster.nodes))?;
+            let fault = self.source.recover(self.fault(section, &names, &cluster.nodes, &programs))?;
             if let Some(warning) = conditions_of(&fault).find_map(|condition| condition.never_holds(&programs)) {
                 self.source.warn(self.source.error_at(byte, warning));
             }

@@ -260,6 +260,18 @@ impl<'a> Section<'a> {
         duration.map(|value| At { value, byte }).ok_or_else(|| self.wrong(key, value, &what))
     }
 
+    /// A duration is a list of one.
+    pub fn one_or_more_durations(&mut self, key: &'static str) -> Read<Vec<Duration>> {
+        if self.is_text(key) {
+            return Ok(vec![self.duration(key, None)?.value]);
+        }
+        let what = message!("file-a-string-with", content = message!("duration-example"));
+        let nodes = self.list(key, &what)?.value.iter();
+        nodes
+            .map(|node| node.get_ref().as_str().and_then(syntax::duration).ok_or_else(|| self.wrong(key, node, &what)))
+            .collect()
+    }
+
     /// A number of milliseconds or a duration; zero if absent.
     pub fn milliseconds(&mut self, key: &'static str) -> Read<At<Duration>> {
         if self.is_text(key) {

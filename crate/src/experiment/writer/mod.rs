@@ -192,12 +192,21 @@ impl Writer {
         self.config("[client.config]", &client.config);
     }
 
-    fn java(&mut self, JavaProgram { files, start_at, stop_at }: &JavaProgram) {
+    fn java(&mut self, JavaProgram { files, start_at, stop_at, is_endless, processing, tables }: &JavaProgram) {
         let Some((own, classes)) = files.split_first() else { return };
         if *start_at > Duration::ZERO {
             self.text("start_at", &duration(*start_at));
         }
         stop_at.iter().for_each(|stop_at| self.text("stop_at", &duration(*stop_at)));
+        if *is_endless {
+            self.value("endless", true);
+        }
+        if !processing.is_empty() {
+            self.value("processing", list(processing.iter().map(|time| string(&duration(*time)))));
+        }
+        if !tables.is_empty() {
+            self.value("tables", list(tables.iter().map(|table| string(table))));
+        }
         if !own.setup.is_empty() {
             self.value("setup", multiline(own.setup.trim_end()));
         }
@@ -230,6 +239,12 @@ impl Writer {
                 }
             }
             FaultKind::Frame(fault) => self.frame_fault(fault),
+            FaultKind::KillClient { client, delay, .. } => {
+                self.text("client", client);
+                if *delay > Duration::ZERO {
+                    self.duration("delay", *delay);
+                }
+            }
             FaultKind::Down { .. } | FaultKind::Pause { .. } | FaultKind::LogDir { .. } => {}
         }
         if let FaultKind::Down { restart: Some(restart), .. } = what {
@@ -237,6 +252,8 @@ impl Writer {
             if restart.boot != Duration::ZERO {
                 self.value("boot_ms", restart.boot.as_ms());
             }
+        } else if let FaultKind::KillClient { restart: Some(restart), .. } = what {
+            self.until("start_after", "start_when", restart);
         } else if let Some(ends) = what.ends() {
             self.until("lasts", "until", ends);
         }

@@ -31,7 +31,7 @@ impl Export<'_> {
         self.java.push(JavaStart {
             name: name.to_owned(),
             client,
-            program: JavaProgram { files, start_at: at, stop_at: None },
+            program: JavaProgram { start_at: at, ..JavaProgram::new(files) },
         });
         Ok(())
     }

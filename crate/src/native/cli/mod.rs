@@ -9,6 +9,7 @@ mod commands;
 mod decode;
 mod dump_log;
 mod explain;
+mod grade;
 mod java;
 mod knobs;
 mod lab;
@@ -122,6 +123,7 @@ enum Command {
     Decode(decode::Arguments),
     DumpLog(dump_log::Arguments),
     Explain(explain::Arguments),
+    Grade(grade::Arguments),
     Java(java::Arguments),
     Lab(lab::Arguments),
     List(list::Arguments),
@@ -189,6 +191,7 @@ pub fn main() -> ExitCode {
         Command::Decode(arguments) => decode::execute(arguments),
         Command::DumpLog(arguments) => dump_log::execute(arguments),
         Command::Explain(arguments) => explain::execute(arguments),
+        Command::Grade(arguments) => grade::execute(arguments),
         Command::Java(arguments) => java::execute(arguments),
         Command::Lab(arguments) => lab::execute(arguments),
         Command::List(arguments) => list::execute(arguments),

@@ -12,7 +12,7 @@ use crate::message::{Argument, Language, Message, message};
 /// Far above any real experiment; it stops a data file or a device from being read into memory.
 const SIZE_MAX_MIB: usize = 4;
 
-pub(super) struct File {
+pub(crate) struct File {
     /// The experiment's name. Empty for a Java file.
     pub name: String,
     pub path: String,

@@ -11,8 +11,7 @@ mod sources;
 use std::fmt;
 use std::io::Write;
 
-use self::file::File;
-pub(crate) use self::file::file_at;
+pub(crate) use self::file::{File, file_at};
 pub(crate) use self::java::compile_java;
 use crate::experiment::reader::{self, Catalog, ReadError};
 use crate::experiment::{Experiment, Lesson};

@@ -1,12 +1,15 @@
-//! What a Java program reaches during one time slice: the run's output, and Kafka clients.
+//! What a Java program reaches during one time slice: the run's output, its effects, and Kafka clients.
 
+use super::data::Arguments;
+use super::effects::Effects;
 use super::kafka::{Clients, KafkaCalls};
 use super::measured::MeasuredCalls;
+use super::operation::Operation;
 use super::output::Output;
 use crate::experiment::ClientKind;
 use crate::java::{Caller, Data, Exit, Host, Location, Stream};
 use crate::message::{Message, message};
-use crate::node::{CallId, Command};
+use crate::node::{CallId, Command, Duration};
 use crate::ordered::BTreeMap;
 use crate::runner::context::Context;
 
@@ -28,6 +31,8 @@ pub(super) struct HostState {
 pub(super) struct RunHost<'a, 'b> {
     pub cx: &'a mut Context<'b>,
     pub state: &'a mut HostState,
+    /// The times of `handle`.
+    pub processing: &'a [Duration],
     /// Without it, the caller of the run takes the exact output.
     pub output: Option<&'a mut Output>,
     /// Why the program must stop. The rest of its time slice has no effect.
@@ -58,8 +63,14 @@ impl Host for RunHost<'_, '_> {
             return Data::Null;
         }
         enter(caller.line, self.cx);
-        let mut clients = OwnClients { cx: self.cx, measured: self.state.measured.as_mut() };
-        self.state.kafka.call(method, arguments, caller, &mut clients).unwrap_or_else(|why| {
+        let (mut arguments, line) =
+            (Arguments::new(arguments), caller.line.filter(|at| at.source == 0).map(|at| at.line));
+        if let Some(result) = (Effects { cx: self.cx, processing: self.processing, line }).call(method, &mut arguments)
+        {
+            return result;
+        }
+        let mut clients = OwnClients { cx: self.cx, measured: self.state.measured.as_mut(), line };
+        self.state.kafka.call(method, &mut arguments, caller, &mut clients).unwrap_or_else(|why| {
             self.failure = Some(Exit::Stopped { why, at: caller.line });
             Data::Null
         })
@@ -76,6 +87,8 @@ pub(super) fn enter(at: Option<Location>, cx: &mut Context<'_>) {
 struct OwnClients<'a, 'b> {
     cx: &'a mut Context<'b>,
     measured: Option<&'a mut MeasuredCalls>,
+    /// Of the call.
+    line: Option<u32>,
 }
 
 impl Clients for OwnClients<'_, '_> {
@@ -91,6 +104,9 @@ impl Clients for OwnClients<'_, '_> {
     }
 
     fn order(&mut self, client: usize, command: Command) -> CallId {
+        if let Some(operation) = Operation::of(&command) {
+            operation.note(self.line, self.cx);
+        }
         match &mut self.measured {
             Some(measured) => measured.order(client, command, self.cx),
             None => self.cx.order_to(client, command),

@@ -3,19 +3,23 @@
 //! The client that the experiment declares for it is down until the program creates one of that kind. Its other clients
 //! are appended to the experiment.
 
+mod data;
+mod effects;
 mod host;
 mod kafka;
 mod measured;
+mod operation;
 mod output;
 
 use std::sync::Arc;
 
 use self::host::{HostState, RunHost};
+pub(crate) use self::operation::Operation;
 use self::output::Output;
 use super::context::Context;
 use super::program::{Outline, Position, Program};
 use super::recorder::ProgramNote;
-use crate::experiment::java::executable;
+use crate::experiment::java::{HANDLE_METHOD, executable};
 use crate::experiment::{Client, Experiment};
 use crate::java::{Bytecode, Clock, Exit, Location, Machine, Source, Stream, ThreadState};
 use crate::message::{Message, message};
@@ -106,6 +110,11 @@ impl Java {
         &self.source.files
     }
 
+    /// Whether it uses the supplied `handle(record)`.
+    pub fn handles_records(&self) -> bool {
+        self.code.as_ref().is_ok_and(|code| code.calls_host(HANDLE_METHOD))
+    }
+
     pub fn output(&self) -> &Output {
         &self.output
     }
@@ -165,16 +174,16 @@ impl Java {
     fn end(&mut self, ending: Ending, cx: &mut Context<'_>) {
         cx.kill();
         self.note_stop(None, cx);
-        match self.failure(&ending).filter(|_| !self.is_added) {
+        self.state = State::Ended(ending);
+        match self.failure().filter(|_| !self.is_added) {
             Some(failure) => cx.fail(failure),
             None => cx.exit(),
         }
-        self.state = State::Ended(ending);
     }
 
-    /// Why the ending fails the run, if it does.
-    fn failure(&self, ending: &Ending) -> Option<Message> {
-        match ending {
+    /// Why it has failed, if it has.
+    pub fn failure(&self) -> Option<Message> {
+        match self.ending()? {
             Ending::Stopped { why, at } => {
                 let name = &self.files().get(at.map_or(0, |at| at.source))?.name;
                 let position = at.map_or_else(|| name.clone(), |at| format!("{name}:{}", at.line));
@@ -212,7 +221,7 @@ impl Program for Java {
         let State::Running(jvm) = &mut self.state else { return self.start(cx) };
         let now = Clock { us: cx.now.0, epoch_ms: self.setup.epoch_ms.saturating_add_unsigned(cx.now.0 / 1000) };
         let output = (!self.setup.is_command).then_some(&mut self.output);
-        let mut host = RunHost { cx, state: &mut jvm.host, output, failure: None };
+        let mut host = RunHost { cx, state: &mut jvm.host, processing: &self.source.processing, output, failure: None };
         let line = jvm.machine.run(now, &mut host);
         let is_timed = jvm.is_timed;
         match host.failure.or_else(|| jvm.machine.exit().cloned()) {
@@ -226,6 +235,9 @@ impl Program for Java {
     fn reply(&mut self, client: usize, call: CallId, reply: &Reply, cx: &mut Context<'_>) {
         let State::Running(jvm) = &mut self.state else { return };
         self.sent += u64::from(matches!(reply, Reply::Acked(_)));
+        if let Reply::Polled { records, .. } | Reply::Acquired { records, .. } = reply {
+            Operation::Polled(records.clone()).note(None, cx);
+        }
         jvm.host.measured.iter_mut().for_each(|measured| measured.reply(call, reply, cx));
         jvm.host.kafka.reply(client, call, reply).into_iter().for_each(|thread| jvm.machine.wake(thread));
     }
@@ -269,7 +281,10 @@ impl Program for Java {
     fn on_edited(&mut self, _: &Experiment) {}
 
     fn position(&self) -> Position {
-        Position { is_endless: self.is_added && self.jvm().is_some(), ..Position::default() }
+        Position {
+            is_endless: (self.is_added || self.source.is_endless) && self.jvm().is_some(),
+            ..Position::default()
+        }
     }
 
     fn outline<'a>(&self, _: &'a Experiment) -> Outline<'a> {

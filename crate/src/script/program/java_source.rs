@@ -15,18 +15,32 @@ pub struct JavaProgram {
     pub(crate) start_at: Duration,
     /// When it gets Ctrl-C, since t = 0.
     pub(crate) stop_at: Option<Duration>,
+    /// The run does not wait for it to end.
+    pub(crate) is_endless: bool,
+    /// How long the supplied `handle` takes. The times repeat by offset.
+    pub(crate) processing: Vec<Duration>,
+    /// Those of the database that are known from the start.
+    pub(crate) tables: Vec<String>,
 }
 
 impl JavaProgram {
     /// It starts at once, and runs until it ends.
     pub(crate) fn new(files: Vec<Source>) -> JavaProgram {
-        JavaProgram { files, start_at: Duration::ZERO, stop_at: None }
+        JavaProgram {
+            files,
+            start_at: Duration::ZERO,
+            stop_at: None,
+            is_endless: false,
+            processing: Vec::new(),
+            tables: Vec::new(),
+        }
     }
 
     pub(crate) fn into_program(self, client: &str) -> Program {
         let lines = self.files.iter().take(1).flat_map(|file| file.text.lines()).map(str::to_owned).collect();
+        let tables = self.tables.clone();
         let steps = vec![Step { line: 0, what: StatementKind::Java(self), callbacks: Vec::new() }];
-        Program { client: client.to_owned(), lines, steps, ..Program::default() }
+        Program { client: client.to_owned(), lines, steps, tables, ..Program::default() }
     }
 }
 

@@ -23,7 +23,7 @@ pub use java::{JavaLine, JavaListing};
 pub(crate) use java::{Surroundings, string_literal};
 pub use java_source::JavaProgram;
 pub use parse::Announced;
-pub(crate) use parse::{Parsed, STATEMENTS, parse_all};
+pub(crate) use parse::{HANDLED, Parsed, STATEMENTS, parse_all};
 use plugins::{Interceptor, PartitionerRules};
 pub use statement::{ConsumerCall, DatabaseCall, Offsets, PollGoal, Query, TransactionCall, WorkersCall};
 pub(crate) use statement::{INTERVAL_MIN, POLL_UNTIL_TIMEOUT, QUERY_INTERVAL};

@@ -23,6 +23,7 @@ mod template;
 mod workers;
 
 pub use announced::Announced;
+pub(crate) use consumer::HANDLED;
 use plugins::Plugin;
 
 type Read<T> = Result<T, ParseError>;

@@ -16,6 +16,7 @@
 //! | `configure/TARGET/KEY=VALUE` | `client/NAME`, `topic/NAME`, `node/ID` or `brokers` |
 //! | `console/TERMINAL/LINE`, `signal/TERMINAL/SIGNAL` | |
 //! | `run-java/NAME/FILE_NAME/TEXT/SETUP…` | the last three for each file |
+//! | `add-instance/NAME/OF` | |
 //!
 //! In an argument, `~` is written `~0` and `/` is written `~1`, as in a JSON pointer.
 
@@ -73,6 +74,7 @@ pub(super) fn write(control: &Control) -> String {
         }
         Control::Console { terminal, line } => add(&[&"console", terminal, line], none),
         Control::Signal { terminal, signal } => add(&[&"signal", terminal, &signal.name()], none),
+        Control::AddInstance { name, of } => add(&[&"add-instance", name, of], none),
         Control::StopScenario => add(&[&"stop-scenario"], none),
         Control::RunJava { name, files } => {
             add(&[&"run-java", name], none);
@@ -92,6 +94,7 @@ pub(super) fn parse(text: &str) -> Option<Control> {
         |target, pair| super::assignment(pair).map(|(key, value)| Control::Configure { target, key, value });
     Some(match *arguments.as_slice() {
         ["add-broker"] => Control::AddBroker,
+        ["add-instance", name, of] => Control::AddInstance { name: name.into(), of: of.into() },
         ["stop-scenario"] => Control::StopScenario,
         ["create-topic", name, partitions, replication_factor, ref pairs @ ..] => Control::CreateTopic {
             name: name.into(),

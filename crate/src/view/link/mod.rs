@@ -11,9 +11,11 @@
 //! | `topic.TOPIC.KEY=VALUE` | a topic setting from the start |
 //! | `brokers.KEY=VALUE` | a setting of every node from the start |
 //! | `node.ID.KEY=VALUE` | a setting of one node from the start |
+//! | `java.CLIENT.=TEXT` | the text of a Java program from the start |
 //! | `do.POSITION.CONTROL` | direct control; see [`control`] |
 //! | `set.POSITION.CLIENT.KEY=VALUE` | a client setting from that position on |
 //! | `FAULT.SPAN_US.POSITION.FRAME` | `hold`, `cut-before`, `cut-after` or `send-again` |
+//! | `error.CODE.POSITION.FRAME` | an injected error |
 
 mod control;
 mod version_1;
@@ -40,6 +42,8 @@ impl fmt::Display for Entry {
                 Target::Brokers => write!(f, "brokers.{key}={value}"),
                 Target::Node { id } => write!(f, "node.{id}.{key}={value}"),
             },
+            UserAction::Program { client, text } => write!(f, "java.{client}.={text}"),
+            UserAction::FrameError { frame, code } => write!(f, "error.{code}.{us}_{events}.{frame}"),
             UserAction::Control(action) => write!(f, "do.{us}_{events}.{}", control::write(action)),
             UserAction::Reconfigure { client, key, value } => write!(f, "set.{us}_{events}.{client}.{key}={value}"),
             UserAction::FrameFault { frame, fault, span_us } => {
@@ -63,6 +67,18 @@ impl Entry {
             "topic" => {
                 let (name, rest) = strip_name(rest, &mut experiment.topics.iter().map(|topic| &topic.name))?;
                 setting(Target::Topic { name }, rest)
+            }
+            "java" => {
+                let Setting { client, key, value: text } = client_setting(rest, experiment)?;
+                key.is_empty().then(|| Entry::from_start(UserAction::Program { client, text }))
+            }
+            "error" => {
+                let (code, rest) = rest.split_once('.')?;
+                let (position, frame) = strip_position(rest)?;
+                Some(Entry {
+                    position,
+                    action: UserAction::FrameError { frame: frame.to_owned(), code: code.parse().ok()? },
+                })
             }
             "brokers" => setting(Target::Brokers, rest),
             "node" => {

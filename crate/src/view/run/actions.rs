@@ -23,6 +23,9 @@ impl Intervention {
     ) -> Option<UserAction> {
         Some(match self.clone() {
             Intervention::Reconfigure(Setting { client, key, value }) => UserAction::Reconfigure { client, key, value },
+            Intervention::FrameFault(write, FrameAction::Error(code)) => {
+                UserAction::FrameError { frame: frame_name(write)?, code }
+            }
             Intervention::FrameFault(write, action) => UserAction::FrameFault {
                 frame: frame_name(write)?,
                 fault: FrameFaultKind::named(action.name())?,
@@ -119,7 +122,7 @@ impl Run {
             Placement::AtOrdinal(ordinal, _) => story.next_ordinal() >= *ordinal,
             Placement::Named(Entry { position, action }) => {
                 story.end > position.us
-                    && !matches!(action, UserAction::FrameFault { frame, .. } if self.frame_named(frame).is_none())
+                    && !matches!(action, UserAction::FrameFault { frame, .. } | UserAction::FrameError { frame, .. } if self.frame_named(frame).is_none())
             }
         };
         self.is_computed() || self.is_story_current() && is_computed()
@@ -163,7 +166,10 @@ impl Run {
                 Some(Intervention::FrameFault(self.frame_named(&frame)?, fault.action(span_us)?))
             }
             UserAction::Control(control) => Some(Intervention::Control(control)),
-            UserAction::Knob { .. } | UserAction::Setting { .. } => None,
+            UserAction::FrameError { frame, code } => {
+                Some(Intervention::FrameFault(self.frame_named(&frame)?, FrameAction::Error(code)))
+            }
+            UserAction::Knob { .. } | UserAction::Setting { .. } | UserAction::Program { .. } => None,
         }
     }
 

@@ -81,7 +81,9 @@ impl Trace for VecDeque<Event> {
 
 fn last_notes(lab: &Lab) -> impl Iterator<Item = JavaNote> {
     let event = lab.next_ordinal().saturating_sub(1);
-    lab.programs().notes().iter().cloned().map(move |(owner, note)| JavaNote { event, owner, note })
+    // Only a checker reads operations, which hold whole records.
+    let notes = lab.programs().notes().iter().filter(|(_, note)| !matches!(note, ProgramNote::Operation { .. }));
+    notes.cloned().map(move |(owner, note)| JavaNote { event, owner, note })
 }
 
 impl Recording {

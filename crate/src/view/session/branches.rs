@@ -9,6 +9,7 @@ use crate::experiment::ControlError;
 use crate::lab::Setting;
 use crate::message::{Localized, message};
 use crate::ordered::BTreeMap;
+use crate::sim::{FrameAction, WriteId};
 use crate::view::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, UserAction};
 use crate::view::run::{Intervention, Placement};
 use crate::view::{Outcome, RunError};
@@ -92,7 +93,7 @@ impl Session {
     /// events of their instant.
     pub(crate) fn take_action(&mut self, action: UserAction) -> Result<(), Localized<SessionError>> {
         self.check_not_recorded()?;
-        if !matches!(action, UserAction::Knob { .. } | UserAction::Setting { .. }) {
+        if !action.is_from_start() {
             check_limits(self.journal().timed.len(), self.run()?.at())?;
         }
         let intervention = match action {
@@ -109,15 +110,12 @@ impl Session {
             }
             UserAction::FrameFault { frame, fault, span_us } => {
                 let action = fault.action(span_us).ok_or(SessionError::SpanTooLong { span_us })?;
-                let run = self.run_mut()?;
-                let write = run.frame_named(&frame).filter(|write| run.at_event(write.ordinal) >= 0);
-                let (write, ordinal) = (write.ok_or(SessionError::UnknownFrame(frame.clone()))?, run.ordinal());
-                if !run.seek_in_flight(write)? {
-                    run.seek_ordinal(ordinal)?;
-                    return Err(SessionError::UnknownFrame(frame).into());
-                }
-                Intervention::FrameFault(write, action)
+                Intervention::FrameFault(self.seek_frame(frame)?, action)
             }
+            UserAction::FrameError { frame, code } => {
+                Intervention::FrameFault(self.seek_frame(frame)?, FrameAction::Error(code))
+            }
+            UserAction::Program { client, text } => return self.show(self.journal().with_program(client, text)),
             UserAction::Control(control) => {
                 self.run()?.lab().check_control(&control)?;
                 Intervention::Control(control)
@@ -136,6 +134,18 @@ impl Session {
             self.finish_instant(us)?;
         }
         Ok(())
+    }
+
+    /// Moves to where a frame is in flight.
+    fn seek_frame(&mut self, frame: String) -> Result<WriteId, SessionError> {
+        let run = self.run_mut()?;
+        let write = run.frame_named(&frame).filter(|write| run.at_event(write.ordinal) >= 0);
+        let (write, ordinal) = (write.ok_or(SessionError::UnknownFrame(frame.clone()))?, run.ordinal());
+        if !run.seek_in_flight(write)? {
+            run.seek_ordinal(ordinal)?;
+            return Err(SessionError::UnknownFrame(frame));
+        }
+        Ok(write)
     }
 
     /// Moves past the events that an action causes at its own instant, so that its effect shows while time is paused and
@@ -166,7 +176,8 @@ impl Session {
         let mut journal = self.journal().clone();
         let Some(index) = self.run()?.actions_taken().min(journal.timed.len()).checked_sub(1) else {
             journal.timed.clear();
-            return if journal.settings.pop().is_some() { self.show(journal).map(|()| true) } else { Ok(false) };
+            let is_undone = journal.settings.pop().is_some() || journal.programs.pop().is_some();
+            return if is_undone { self.show(journal).map(|()| true) } else { Ok(false) };
         };
         let is_last = index + 1 == journal.timed.len();
         journal.timed.truncate(index);

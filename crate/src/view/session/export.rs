@@ -17,7 +17,7 @@ impl Session {
         experiment.seed = run.lab().seed();
         let mut entries = run.entries();
         entries.retain(|entry| entry.position.us <= run.at());
-        let is_checked = |fact: &String| journal.settings.is_empty() && !self.variant().unjudged.contains(fact);
+        let is_checked = |fact: &String| journal.is_original_experiment() && !self.variant().unjudged.contains(fact);
         experiment.facts.retain(|fact| is_checked(&fact.name));
         experiment.opening.asks.retain(|ask| is_checked(&ask.fact));
         let is_lesson = !self.variant().experiment.facts.is_empty();
@@ -38,7 +38,8 @@ impl Session {
                 UserAction::FrameFault { frame, fault, .. } => {
                     export.omit(at, &format!("{} {frame}", fault.verb().name()))
                 }
-                UserAction::Knob { .. } | UserAction::Setting { .. } => {}
+                UserAction::FrameError { frame, code } => export.omit(at, &format!("error {code} {frame}")),
+                UserAction::Knob { .. } | UserAction::Setting { .. } | UserAction::Program { .. } => {}
             }
         }
         Ok(export.finish(since_start(run.at()), presentation) + &console)

@@ -2,6 +2,7 @@
 
 use crate::config::{BrokerConfigs, check_topic_configs};
 use crate::experiment::{Experiment, InvalidConfig, Lesson, Role, UnknownChoice, Variant};
+use crate::java::CompileError;
 use crate::lab::check_partition_count;
 use crate::message::{Argument, message};
 use crate::ordered::BTreeMap;
@@ -17,6 +18,8 @@ pub(super) struct Journal {
     pub variant: usize,
     /// At most one for each target and key.
     pub settings: Vec<InitialSetting>,
+    /// The texts that replace Java programs, each with its client.
+    pub programs: Vec<(String, String)>,
     /// Oldest first.
     pub timed: Vec<Placement>,
 }
@@ -36,6 +39,7 @@ impl Journal {
             variant: variant.ok_or(UnknownChoice::Combination)?,
             knobs,
             settings: Vec::new(),
+            programs: Vec::new(),
             timed: Vec::new(),
         })
     }
@@ -46,7 +50,11 @@ impl Journal {
 
     /// Whether the run is the variant as its author wrote it. Only then do its narration and facts apply.
     pub fn is_scripted(&self) -> bool {
-        self.settings.is_empty() && self.timed.is_empty()
+        self.is_original_experiment() && self.timed.is_empty()
+    }
+
+    pub fn is_original_experiment(&self) -> bool {
+        self.settings.is_empty() && self.programs.is_empty()
     }
 
     /// The actions other than knobs, in the order in which they apply.
@@ -57,7 +65,8 @@ impl Journal {
             Placement::Named(entry) => Some(entry.clone()),
             Placement::AtOrdinal(..) => None,
         });
-        settings.map(Entry::from_start).chain(timed).collect()
+        let programs = self.programs.iter().cloned().map(|(client, text)| UserAction::Program { client, text });
+        programs.chain(settings).map(Entry::from_start).chain(timed).collect()
     }
 
     /// Keeps the settings that are still valid, except for keys that the knob itself changes.
@@ -67,6 +76,9 @@ impl Journal {
         let mut journal = Journal::new(lesson, &knobs)?;
         let (old, new) = (&self.variant(lesson).experiment, &journal.variant(lesson).experiment);
         let value_in = |experiment, setting: &InitialSetting| config(experiment, &setting.target)?.get(&setting.key);
+        // A knob may choose another program, which the reader's would hide.
+        let is_same = |client: &str| old.java_program(client) == new.java_program(client);
+        journal.programs = self.programs.iter().filter(|(client, _)| is_same(client)).cloned().collect();
         let mut kept = self.settings.clone();
         kept.retain(|setting| value_in(old, setting) == value_in(new, setting));
         journal.settings = kept.clone();
@@ -84,7 +96,16 @@ impl Journal {
     }
 
     pub fn without_timed(&self) -> Journal {
-        Journal { knobs: self.knobs.clone(), variant: self.variant, settings: self.settings.clone(), timed: Vec::new() }
+        let (knobs, settings, programs) = (self.knobs.clone(), self.settings.clone(), self.programs.clone());
+        Journal { knobs, variant: self.variant, settings, programs, timed: Vec::new() }
+    }
+
+    /// The text is compiled when the journal is replayed.
+    pub fn with_program(&self, client: String, text: String) -> Journal {
+        let mut journal = self.without_timed();
+        journal.programs.retain(|(other, _)| *other != client);
+        journal.programs.push((client, text));
+        journal
     }
 
     /// The setting is checked when the journal is replayed.
@@ -104,7 +125,8 @@ impl Journal {
         for (index, text) in actions.iter().enumerate() {
             let Some(entry) = Entry::parse(text, &journal.variant(lesson).experiment) else { break };
             match entry.action {
-                UserAction::Knob { .. } | UserAction::Setting { .. } if from_start == ACTIONS_MAX => break,
+                _ if entry.action.is_from_start() && from_start == ACTIONS_MAX => break,
+                UserAction::Program { client, text } => journal = journal.with_program(client, text),
                 UserAction::Knob { name, value } => match journal.with_knob(lesson, name, value) {
                     Ok(changed) => journal = changed,
                     Err(_) => break,
@@ -135,6 +157,11 @@ impl Journal {
     /// The variant's experiment with the settings. Client and broker settings are checked when its processes are created.
     pub fn experiment(&self, lesson: &Lesson) -> Result<Experiment, InvalidConfig> {
         let mut experiment = self.variant(lesson).experiment.clone();
+        for (client, text) in &self.programs {
+            let first = |errors: Vec<CompileError>| errors.into_iter().next().map(|error| error.message);
+            let replaced = experiment.replace_java(client, text).map_err(first);
+            replaced.map_err(|why| InvalidConfig::new(client, why.unwrap_or_else(|| message!("file-invalid"))))?;
+        }
         for InitialSetting { target, key, value } in &self.settings {
             if matches!(target, Target::Brokers | Target::Node { .. }) {
                 check_partition_count(key, value)

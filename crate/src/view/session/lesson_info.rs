@@ -38,6 +38,8 @@ pub struct LessonInfo {
     /// The file's `[opening]`, if it has a time or asks for facts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub opening: Option<OpeningInfo>,
+    /// It opens in the playground.
+    is_exercise: bool,
     pub has_output: bool,
     pub has_chart: bool,
     pub run_modes: Vec<String>,
@@ -186,6 +188,7 @@ impl Session {
                 question: opening.question.clone(),
                 asks: opening.asks.clone(),
             }),
+            is_exercise: presentation.exercise.is_some(),
             has_output: experiment.has_java() || experiment.programs.iter().any(prints),
             has_chart: !presentation.bars.is_empty(),
             run_modes: experiment.places.iter().map(|mode| mode.name().to_owned()).collect(),

@@ -10,10 +10,13 @@ use crate::view::link::Translation;
 impl Session {
     /// The current branch as a share link holds it. Knobs that have their initial value are left out.
     pub fn link_actions(&self) -> Vec<String> {
+        self.knob_entries().chain(self.journal().entries()).map(|entry| entry.to_string()).collect()
+    }
+
+    pub(super) fn knob_entries(&self) -> impl Iterator<Item = Entry> {
         let initial = &self.branches[0].journal.knobs;
         let knobs = self.journal().knobs.iter().filter(|(name, value)| initial.get(*name) != Some(value));
-        let knobs = knobs.map(|(name, value)| UserAction::Knob { name: name.clone(), value: value.clone() });
-        knobs.map(Entry::from_start).chain(self.journal().entries()).map(|entry| entry.to_string()).collect()
+        knobs.map(|(name, value)| Entry::from_start(UserAction::Knob { name: name.clone(), value: value.clone() }))
     }
 
     /// Starts to replay a share link's actions on the initial knobs. The first action that does not apply and those after
@@ -48,6 +51,9 @@ impl Session {
                     UserAction::Setting { target, key, value } => {
                         let experiment = journal.with_setting(target, key, value).experiment(&self.lesson);
                         experiment.and_then(|experiment| experiment.validate_configs()).map_err(RunError::Config)?;
+                    }
+                    UserAction::Program { client, text } => {
+                        journal.with_program(client, text).experiment(&self.lesson).map_err(RunError::Config)?;
                     }
                     UserAction::Control(control) => self.run()?.lab().check_control(&control)?,
                     _ => {}

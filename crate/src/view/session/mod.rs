@@ -8,6 +8,7 @@ mod challenge;
 mod checks;
 mod controls;
 mod error;
+mod exercise;
 mod export;
 mod files;
 mod java;
@@ -28,6 +29,8 @@ pub(super) use checks::ViolationEvent;
 pub use checks::{Checks, FactUnit, FactValue, FactView, Violation, ViolationKind};
 pub use controls::{ClientControls, Controls, JournalEntry, NodeControls};
 pub use error::SessionError;
+#[doc(hidden)]
+pub use exercise::ExerciseView;
 pub use java::{FoundStop, JavaProcess, JavaState, PrintedLine, StopQuery};
 pub use lesson_info::{ClientInfo, CodeView, JavaView, KnobInfo, KnobValueInfo, LessonInfo, OpeningInfo, TopicInfo};
 pub use recorded::RecordingInfo;

@@ -106,6 +106,7 @@ impl StoryBuilder {
     pub(in crate::view) fn observe_java(&mut self, notes: &[JavaNote]) {
         for JavaNote { event, owner, note } in notes.iter().cloned() {
             match note {
+                ProgramNote::Operation { .. } => {}
                 ProgramNote::Stopped(at) => self.story.stops.push(Stop { event, client: owner, at }),
                 ProgramNote::Created { client, config } => _ = self.created_configs.insert(client, config),
             }

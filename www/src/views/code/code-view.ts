@@ -6,6 +6,7 @@ import { property, state } from "lit/decorators.js";
 import { clientLabels, labelWithName } from "../../client-labels.js";
 import { customElement } from "../../custom-element.js";
 import type { ClientView, CodeView, LessonInfo, Position, Session } from "../../engine/index.js";
+import { raises } from "../../lab/commands.js";
 import { codeMessages } from "../../messages/code.js";
 import { javaMessages } from "../../messages/java.js";
 import type { Language } from "../../messages/language.js";
@@ -162,6 +163,9 @@ export class StepCode extends LitElement {
     const files = session.checkJava(client.name)?.files ?? [];
     return html`<div class="toolbar">
         ${this.#chooser(client)}
+        <button @click=${raises({ do: "open-playground", program: client.name })}>
+          ${javaMessages[language].edit}
+        </button>
         ${files.map((file) => html`<step-copy .file=${file} .language=${language}>${files.length > 1 ? file.name : nothing}</step-copy>`)}
       </div>
       <step-java .process=${session.javaProcess(client.name, true)} .language=${language}></step-java>

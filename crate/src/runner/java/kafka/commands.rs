@@ -1,9 +1,9 @@
 //! The commands that the Java classes order, by name.
 
-use super::data::Arguments;
 use crate::node::{
     AdminCommand, Command, ExtendedAdminCommand, ExtendedCommand, FetchedBatch, SeekTo, SubscribeTo, TransactionCommand,
 };
+use crate::runner::java::data::Arguments;
 
 /// `batches` are those of the client's last poll.
 pub(super) fn parse(name: &str, args: &mut Arguments, batches: &[FetchedBatch]) -> Option<Command> {

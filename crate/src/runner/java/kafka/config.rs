@@ -1,12 +1,12 @@
 //! The clients' config keys as Kafka's ConfigDef has them. A Java program passes objects, so their types matter.
 
-use super::data::{ToData, list};
 use crate::client::config::KnownKey;
 use crate::client::{AdminConfig, ConfigError, ConsumerSettings, ProducerSettings, ShareConsumerSettings};
 use crate::experiment::ClientKind;
 use crate::java::Data;
 use crate::message::{Argument, Message};
 use crate::node::Exception;
+use crate::runner::java::data::{ToData, list};
 
 /// The keys whose type does not follow from their default, as prefixes or suffixes.
 #[rustfmt::skip]

@@ -5,12 +5,11 @@
 
 mod commands;
 mod config;
-mod data;
 mod replies;
 
 use std::collections::VecDeque;
 
-use self::data::{Arguments, ToData};
+use super::data::{Arguments, ToData};
 use crate::experiment::ClientKind;
 use crate::java::{Caller, Data};
 use crate::message::{Message, message};
@@ -43,11 +42,11 @@ impl KafkaCalls {
     pub fn call(
         &mut self,
         method: &str,
-        arguments: Vec<Data>,
+        arguments: &mut Arguments,
         caller: Caller,
         clients: &mut dyn Clients,
     ) -> Result<Data, Message> {
-        let result = self.dispatch(method, &mut Arguments::new(arguments), caller, clients);
+        let result = self.dispatch(method, arguments, caller, clients);
         result.unwrap_or_else(|| Err(message!("java-invalid-code")))
     }
 

@@ -1,6 +1,5 @@
 //! The replies that the Java classes read. `steplog.Wire` takes the fields in this order.
 
-use super::data::{ToData, list, to_data};
 use crate::java::Data;
 use crate::node::{
     ClusterMetadata, ClusterNode, ConsumerRecord, DescribedConfig, ExtendedReply, FetchedBatch, GroupDescription,
@@ -8,6 +7,7 @@ use crate::node::{
     RebalanceEvent, RecordMetadata, Reply, TopicDescription, TopicPartition,
 };
 use crate::record::{Batch, TimestampType};
+use crate::runner::java::data::{ToData, list, to_data};
 use crate::wire::Uuid;
 
 /// The kind of a reply and its value. `None` for a reply to a command that Java programs do not use.

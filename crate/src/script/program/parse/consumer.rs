@@ -8,7 +8,7 @@ use crate::script::syntax::{Cursor, is_identifier, is_name, is_word};
 use crate::script::{ClientKind, QueryKind};
 
 /// The result that counts processed records, unless `handle as` names another.
-pub(super) const HANDLED: &str = "handled";
+pub(crate) const HANDLED: &str = "handled";
 
 impl Parser<'_> {
     pub(super) fn consumer_call(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<StatementKind> {

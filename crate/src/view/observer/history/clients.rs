@@ -13,6 +13,7 @@ use crate::node::{
     CallId, Command, ConsumerRecord, EffectKind, Input, Note, RawResponse, RebalanceEvent, Reply, TopicPartition,
 };
 use crate::ordered::BTreeMap;
+use crate::runner::Java;
 use crate::runner::ProcessedRecord;
 use crate::script::program::Program;
 use crate::sim::{Event, EventKind, WriteId};
@@ -124,7 +125,7 @@ pub(in crate::view) fn acks(config: &BTreeMap<String, String>) -> &str {
 /// Whether a client's program processes records.
 pub(in crate::view) fn handles_records(lab: &Lab, client: usize) -> bool {
     let program = lab.experiment().clients.get(client).and_then(|client| lab.experiment().program_of(&client.name));
-    program.is_some_and(Program::handles_records)
+    program.is_some_and(Program::handles_records) || lab.programs().java(client).is_some_and(Java::handles_records)
 }
 
 impl Received {

@@ -1,0 +1,74 @@
+// The effects that a fragment is supplied with. The other side is src/runner/java/effects.rs.
+// src/experiment/java/customs.rs has their counterparts for a real JVM.
+package steplog.app;
+
+import java.nio.charset.StandardCharsets;
+import java.util.*;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import steplog.Threads;
+
+public final class Handler {
+    /** Returns the nanoseconds until the record counts as processed. */
+    private static native long startHandling(String topic, int partition, long offset, byte[] key, byte[] value);
+
+    public static void handle(ConsumerRecord<?, ?> it) {
+        long nanos = startHandling(it.topic(), it.partition(), it.offset(), bytes(it.key()), bytes(it.value()));
+        Threads.awaitUninterruptibly(() -> false, nanos + Database.RESPONSE_NANOS);
+    }
+    private static byte[] bytes(Object data) {
+        return data == null || data instanceof byte[] ? (byte[]) data : data.toString().getBytes(StandardCharsets.UTF_8);
+    }
+}
+
+public final class Database {
+    /** From an effect to the return of its call, so that a crash can come between any two effects. */
+    static final long RESPONSE_NANOS = 1_000_000;
+
+    /** Keys and values, with the writes of the open transaction. */
+    private static native Object[] readRows(String table);
+    /** A null value deletes the key. */
+    private static native void writeRow(String table, String key, String value, boolean replaces);
+    private static native Object isTransactionOpen();
+    private static native void beginTransaction();
+    private static native void endTransaction(boolean commits);
+
+    public void insert(String table, String key, String value) { write(table, key, Objects.requireNonNull(value), false); }
+    public void put(String table, String key, String value) { write(table, key, Objects.requireNonNull(value), true); }
+    public void delete(String table, String key) { write(table, key, null, true); }
+    public boolean insertIfAbsent(String table, String key, String value) {
+        if (read(table).containsKey(key)) return respond(false);
+        insert(table, key, value);
+        return true;
+    }
+    public String get(String table, String key) { return rows(table).get(key); }
+    public boolean contains(String table, String key) { return rows(table).containsKey(key); }
+    public Map<String, String> rows(String table) { return respond(read(table)); }
+
+    public boolean isInTransaction() { return (Boolean) isTransactionOpen(); }
+    public void begin() {
+        if (isInTransaction()) throw new IllegalStateException("A transaction is already open");
+        beginTransaction();
+    }
+    public void commit() {
+        if (!isInTransaction()) throw new IllegalStateException("No transaction is open");
+        endTransaction(true);
+        respond(null);
+    }
+    public void rollback() { endTransaction(false); }
+
+    private static Map<String, String> read(String table) {
+        Map<String, String> rows = new LinkedHashMap<>();
+        for (Object row : readRows(Objects.requireNonNull(table))) {
+            rows.put((String) ((Object[]) row)[0], (String) ((Object[]) row)[1]);
+        }
+        return rows;
+    }
+    private static void write(String table, String key, String value, boolean replaces) {
+        writeRow(Objects.requireNonNull(table), Objects.requireNonNull(key), value, replaces);
+        respond(null);
+    }
+    private static <T> T respond(T result) {
+        Threads.awaitUninterruptibly(() -> false, RESPONSE_NANOS);
+        return result;
+    }
+}

@@ -1,0 +1,95 @@
+//! `[exercise]` → [`Exercise`].
+
+use super::scenario::both;
+use super::section::{Section, translations, trimmed};
+use super::source::Read;
+use crate::experiment::Experiment;
+use crate::experiment::exercise::{Condition, Exercise, ExerciseFault, Items, Requirement};
+use crate::message::{Message, message};
+
+type ReadCondition = fn(&mut Section<'_>, &Experiment) -> Read<Condition>;
+
+const KINDS: [(&str, ReadCondition); 8] = [
+    ("all-in", |of, run| Ok(Condition::AllIn { items: items(of, "items", run)?, within: items(of, "in", run)? })),
+    ("none-in", |of, run| Ok(Condition::NoneIn { items: items(of, "items", run)?, within: items(of, "in", run)? })),
+    ("no-duplicates", |of, run| items(of, "items", run).map(Condition::NoDuplicates)),
+    ("in-order", |of, run| Ok(Condition::InOrder { items: items(of, "items", run)?, topic: topic(of, run)? })),
+    ("committed", |of, run| Ok(Condition::Committed { group: of.text("group")?.value.into(), topic: topic(of, run)? })),
+    ("polls", |of, _| Ok(Condition::PollsWithin(of.duration("within", None)?.value))),
+    ("unhandled", |of, _| Ok(Condition::UnhandledAtMost(of.int("max", None)?.value))),
+    ("parallel", |of, _| Ok(Condition::ParallelAtLeast(of.int("min", None)?.value))),
+];
+
+pub(super) fn read(mut section: Section<'_>, experiment: &Experiment) -> Read<Exercise> {
+    let source = section.source;
+    let java = experiment.programs.iter().filter(|program| program.java_source().is_some());
+    let client = one_of(&mut section, "client", java.map(|program| program.client.as_str()), |name| {
+        message!("file-exercise-client", name)
+    })?;
+    let hints = section.optional("hints", |section, key| section.list(key, &message!("file-a-string-list")))?;
+    let hint = |node| translations(source, message!("file-a-hint"), node).map(trimmed);
+    let requirements = section.sections("requirement", "[[exercise.requirement]]");
+    if requirements.is_empty() {
+        source.report(section.error(message!("file-exercise-no-requirement")));
+    }
+    let listed =
+        section.optional("faults", |section, key| section.words(key, &ExerciseFault::ALL))?.unwrap_or_default();
+    let faults: Vec<_> =
+        ExerciseFault::ALL.into_iter().map(|(_, fault)| fault).filter(|it| listed.contains(it)).collect();
+    let is_replicated = experiment.topics.first().is_some_and(|topic| topic.replication_factor > 1);
+    if faults.contains(&ExerciseFault::Failover) && !is_replicated {
+        source.report_at(section.byte_of("faults"), message!("file-exercise-failover"));
+    }
+    let exercise = Exercise {
+        client,
+        task: section.localized("task")?,
+        hints: hints.iter().flat_map(|hints| hints.value).map(hint).collect::<Read<_>>()?,
+        solution: section.optional("solution", Section::text)?.map_or("", |text| text.value).to_owned(),
+        explanation: section.optional("explanation", Section::localized)?.unwrap_or_else(|| both("")),
+        faults,
+        requirements: requirements.into_iter().filter_map(|one| source.recover(requirement(one, experiment))).collect(),
+    };
+    section.finish();
+    Ok(exercise)
+}
+
+fn requirement(mut section: Section<'_>, experiment: &Experiment) -> Read<Requirement> {
+    let condition = section.word("kind", &KINDS)?(&mut section, experiment)?;
+    let (text, without_faults) = (section.localized("text")?, section.truth("without_faults", false)?);
+    section.finish();
+    Ok(Requirement { condition, text, without_faults })
+}
+
+fn items(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) -> Read<Items> {
+    let mut section = section.section(key, &format!("`{key}`"))?;
+    let tables = experiment.programs.iter().flat_map(|program| &program.tables).map(String::as_str);
+    let items = Items {
+        values: section.optional("values", Section::one_or_more_texts)?.unwrap_or_default(),
+        topic: section.optional("topic", |section, _| topic(section, experiment))?,
+        table: section
+            .optional("table", |of, key| one_of(of, key, tables, |name| message!("file-exercise-table", name)))?,
+        handled: section.truth("handled", false)?,
+        acknowledged: section.truth("acknowledged", false)?,
+    };
+    let error = (items == Items::default()).then(|| section.error(message!("file-exercise-no-items", key)));
+    section.finish();
+    error.map_or(Ok(items), Err)
+}
+
+fn topic(section: &mut Section<'_>, experiment: &Experiment) -> Read<String> {
+    let topics = experiment.topics.iter().map(|topic| topic.name.as_str());
+    one_of(section, "topic", topics, |name| message!("file-exercise-topic", name))
+}
+
+fn one_of<'n>(
+    section: &mut Section<'_>,
+    key: &'static str,
+    valid: impl Iterator<Item = &'n str> + Clone,
+    unknown: fn(&str) -> Message,
+) -> Read<String> {
+    let name = section.text(key)?;
+    match valid.clone().any(|known| known == name.value) {
+        true => Ok(name.value.to_owned()),
+        false => Err(section.source.error_at(name.byte, unknown(name.value).suggesting(name.value, valid))),
+    }
+}

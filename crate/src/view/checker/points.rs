@@ -1,0 +1,63 @@
+//! Where faults are injected.
+//!
+//! All crashes between two steps leave the same state outside the process, so one right before each step stands for them.
+
+use std::sync::Arc;
+
+use super::trace::{Step, StepKind};
+use crate::experiment::exercise::ExerciseFault;
+use crate::node::{Duration, Instant};
+
+/// Of one kind of fault. With more steps, they are spread evenly.
+const POINTS_MAX: usize = 100;
+
+/// How long before its step a fault may act. Each action has a microsecond of its own.
+pub(super) const LEAD: Duration = Duration::from_us(10);
+
+#[derive(Debug, Clone)]
+pub(super) struct Point {
+    pub fault: ExerciseFault,
+    /// The instant of `step`.
+    pub at: Instant,
+    /// The program's client.
+    pub owner: usize,
+    /// `None` after the last one.
+    pub step: Option<Step>,
+    /// The last earlier step of the same process.
+    pub previous: Option<Step>,
+    /// All steps of the run in which it was found.
+    pub run: Arc<[Step]>,
+}
+
+impl Point {
+    /// Before this instant, its run is the same as the one without it.
+    pub fn begins(&self) -> Instant {
+        Instant(self.at.0.saturating_sub(LEAD.0 + 1))
+    }
+}
+
+/// In the order of the run.
+pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<Point> {
+    let applies = |step: &Step| match fault {
+        ExerciseFault::Crash => true,
+        ExerciseFault::Rebalance => !matches!(step.kind, StepKind::Send | StepKind::Write { .. }),
+        ExerciseFault::LostResponse => step.request.is_some(),
+        ExerciseFault::RetriableError | ExerciseFault::Reject | ExerciseFault::Failover => {
+            step.kind == StepKind::Produce
+        }
+    };
+    let point = |at, owner, step| {
+        let previous = steps.iter().rfind(|earlier| earlier.owner == owner && earlier.at < at).cloned();
+        Point { fault, at, owner, step, previous, run: Arc::clone(steps) }
+    };
+    let mut points: Vec<_> =
+        steps.iter().filter(|step| applies(step)).map(|step| point(step.at, step.owner, Some(step.clone()))).collect();
+    if fault == ExerciseFault::Crash {
+        points.extend(steps.last().map(|last| point(last.at + LEAD + LEAD, last.owner, None)));
+    }
+    if matches!(fault, ExerciseFault::Crash | ExerciseFault::Rebalance | ExerciseFault::Failover) {
+        points.dedup_by_key(|point| (point.at, point.owner));
+    }
+    let (all, kept) = (points.len(), points.len().min(POINTS_MAX));
+    (0..kept).map(|index| points[index * all / kept].clone()).collect()
+}

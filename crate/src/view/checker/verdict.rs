@@ -1,0 +1,224 @@
+//! A check's result in words, and its failing run as a journal.
+
+use std::sync::Arc;
+
+use serde::Serialize;
+
+use super::points::Point;
+use super::requirements::Unmet;
+use super::trace::{Step, StepKind};
+use super::trial::{DURATION_MAX, Problem, Taken, Trial};
+use crate::experiment::Experiment;
+use crate::experiment::exercise::{ExerciseFault, ITEM};
+use crate::message::{Message, message};
+use crate::spelling::excerpt;
+use crate::view::action::{Entry, TimePosition};
+use crate::view::run::{Intervention, Placement, WarmUp};
+use crate::view::story::since;
+use crate::view::{RunError, UserAction};
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub struct Verdict {
+    /// How many runs of which kinds were tried.
+    pub(super) summary: Message,
+    #[serde(skip)]
+    pub(super) runs: RunCounts,
+    /// Absent if it has passed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) failure: Option<Failure>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub struct Failure {
+    /// What went wrong.
+    pub(super) problem: Message,
+    /// The run's faults, one sentence each.
+    pub(super) causes: Vec<Message>,
+    /// Why the program last exited with an error, with its exception.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) exit: Option<Message>,
+    #[serde(skip)]
+    pub(super) faults: Vec<ExerciseFault>,
+    /// The line that the last fault interrupted, or else the last one that concerns the item.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) line: Option<u32>,
+    /// The run, as the actions of a share link after the one that has the program.
+    pub(super) actions: Vec<String>,
+    /// The process to look at, and where.
+    program: String,
+    us: i64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    event: Option<u64>,
+}
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct RunCounts {
+    pub without_faults: usize,
+    /// In the order in which they were tried.
+    pub single: Vec<(ExerciseFault, usize)>,
+    pub pairs: usize,
+}
+
+impl RunCounts {
+    pub fn add(&mut self, points: &[Point]) {
+        match (points, self.single.last_mut()) {
+            ([], _) => self.without_faults += 1,
+            ([point], Some((fault, count))) if *fault == point.fault => *count += 1,
+            ([point], _) => self.single.push((point.fault, 1)),
+            _ => self.pairs += 1,
+        }
+    }
+
+    pub fn total(&self) -> usize {
+        self.without_faults + self.single.iter().map(|(_, count)| count).sum::<usize>() + self.pairs
+    }
+
+    fn kinds(&self) -> Message {
+        let single = self.single.iter().map(|&(fault, count)| match fault {
+            ExerciseFault::Crash => message!("check-runs-crash", count),
+            ExerciseFault::LostResponse => message!("check-runs-lost-response", count),
+            ExerciseFault::RetriableError => message!("check-runs-retriable-error", count),
+            ExerciseFault::Reject => message!("check-runs-reject", count),
+            ExerciseFault::Failover => message!("check-runs-failover", count),
+            ExerciseFault::Rebalance => message!("check-runs-rebalance", count),
+        });
+        let pairs = (self.pairs > 0).then(|| message!("check-runs-pairs", count = self.pairs));
+        Message::list(std::iter::once(message!("check-runs-without-faults")).chain(single).chain(pairs).collect())
+    }
+}
+
+impl Verdict {
+    pub(super) fn new(runs: &RunCounts, failure: Option<Failure>) -> Verdict {
+        let summary = match failure {
+            Some(_) => message!("check-failed", number = runs.total()),
+            None => message!("check-passed", count = runs.total(), kinds = runs.kinds()),
+        };
+        Verdict { summary, runs: runs.clone(), failure }
+    }
+}
+
+impl Failure {
+    pub(super) fn of(trial: &Trial, problem: &Problem, experiment: &Arc<Experiment>) -> Result<Failure, RunError> {
+        let item = match problem {
+            Problem::Unmet(Unmet::Requirement { item, .. }) => Some(item.as_str()),
+            _ => None,
+        };
+        let (steps, last_fault) = (&trial.trace.steps, trial.points.last());
+        let step = match last_fault {
+            Some(point) => [&point.step, &point.previous].into_iter().flatten().find(|step| step.line.is_some()),
+            None => steps.iter().rfind(|step| step.line.is_some() && step.concerns(item)),
+        };
+        let mut causes: Vec<_> = trial.points.iter().map(|point| cause(point, item)).collect();
+        causes.extend(causes.is_empty().then(|| message!("check-no-fault")));
+        let begun = trial.lab.begun().unwrap_or_default();
+        let at = trial
+            .before_fault
+            .map(|(_, at)| at)
+            .or(step.or(steps.last()).map(|step| step.at))
+            .unwrap_or(trial.trace.active_at);
+        let owner = last_fault.map(|point| point.owner).or(trial.trace.owners().next()).unwrap_or(0);
+        Ok(Failure {
+            problem: describe(problem),
+            causes,
+            exit: trial.exit.clone(),
+            faults: trial.points.iter().map(|point| point.fault).collect(),
+            line: step.and_then(|step| step.line),
+            actions: journal(trial, experiment)?.iter().map(Entry::to_string).collect(),
+            program: trial.lab.experiment().clients[owner].name.clone(),
+            us: since(begun, at),
+            event: trial.before_fault.map(|(event, _)| event),
+        })
+    }
+}
+
+fn describe(problem: &Problem) -> Message {
+    let describe_unmet = |unmet: &Unmet| match unmet {
+        Unmet::Requirement { text, item } => {
+            let item = excerpt(item);
+            Message::translated(text.en.replace(ITEM, &item), text.zh.replace(ITEM, &item))
+        }
+        Unmet::Offline(name) => message!("check-offline", partition = format!("{}-{}", name.topic, name.partition)),
+    };
+    match problem {
+        Problem::Unmet(unmet) => describe_unmet(unmet),
+        Problem::NeverIdle => message!("check-never-idle", seconds = DURATION_MAX.as_ms() / 1000),
+        Problem::TooManyEvents(None) => message!("check-too-many-events"),
+        Problem::TooManyEvents(Some(unmet)) => message!("check-unmet-and-spinning", unmet = describe_unmet(unmet)),
+        Problem::Stopped(why) => message!("check-stopped", why),
+    }
+}
+
+fn cause(point: &Point, item: Option<&str>) -> Message {
+    // What a crash prevents matters most for the item.
+    let mut prevented = point.run.iter().filter(|step| point.fault == ExerciseFault::Crash && step.at >= point.at);
+    let step = prevented.find(|step| step.concerns(item)).or(point.step.as_ref());
+    let [step, previous] = [step, point.previous.as_ref()].map(|step| step.map(|step| phrase(step, item)));
+    match (point.fault, previous, step) {
+        (ExerciseFault::Crash, Some(after), Some(before)) => message!("check-crash-between", after, before),
+        (ExerciseFault::Crash, None, Some(before)) => message!("check-crash-before", before),
+        (ExerciseFault::Crash, after, None) => message!("check-crash-after", after = after.unwrap_or_else(produced)),
+        (fault, _, step) => {
+            let step = step.unwrap_or_else(produced);
+            match fault {
+                ExerciseFault::LostResponse => message!("check-lost-response", step),
+                ExerciseFault::RetriableError => message!("check-retriable-error"),
+                ExerciseFault::Reject => message!("check-reject"),
+                ExerciseFault::Failover => message!("check-failover"),
+                _ => message!("check-rebalance", step),
+            }
+        }
+    }
+}
+
+fn produced() -> Message {
+    message!("check-step-produce")
+}
+
+/// A clause in the past tense. The item that the problem names is "it".
+fn phrase(step: &Step, item: Option<&str>) -> Message {
+    let what = match step.items.first() {
+        _ if step.concerns(item) => message!("check-it"),
+        _ if matches!(step.kind, StepKind::CommitOffsets | StepKind::SendOffsets) => message!("check-offsets"),
+        first => message!("check-item", item = excerpt(first.map_or("", String::as_str))),
+    };
+    let who = step.line.map_or_else(|| message!("check-the-program"), |line| message!("check-line", line));
+    match &step.kind {
+        StepKind::Handle => message!("check-step-handle", who, what),
+        StepKind::Write { table, is_delete: false } => message!("check-step-write", who, what, table = excerpt(table)),
+        StepKind::Write { table, is_delete: true } => message!("check-step-delete", who, what, table = excerpt(table)),
+        StepKind::CommitDatabase => message!("check-step-commit-database", who),
+        StepKind::Send => message!("check-step-send", who, what),
+        StepKind::Produce => produced(),
+        StepKind::CommitOffsets if step.line.is_none() => message!("check-step-auto-commit", what),
+        StepKind::CommitOffsets => message!("check-step-commit", who, what),
+        StepKind::SendOffsets => message!("check-step-send-offsets", who),
+        StepKind::EndTransaction { commits: true } => message!("check-step-commit-transaction", who),
+        StepKind::EndTransaction { commits: false } => message!("check-step-abort-transaction", who),
+    }
+}
+
+/// Replays the trial as a live run, which names its frames and positions as a share link does.
+fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<Entry>, RunError> {
+    if trial.taken.is_empty() {
+        return Ok(Vec::new());
+    }
+    let mut run = WarmUp::new(Arc::clone(experiment), None)?.finish()?;
+    for Taken { at, ordinal, intervention } in trial.taken.iter().cloned() {
+        let us = since(trial.lab.begun().unwrap_or_default(), at);
+        let (events, placement) = match intervention {
+            Intervention::Control(control) => {
+                let position = TimePosition { us, events: 0 };
+                (0, Placement::Named(Entry { position, action: UserAction::Control(control) }))
+            }
+            other => (usize::MAX, Placement::AtOrdinal(ordinal, other)),
+        };
+        run.set_horizon(TimePosition { us, events });
+        while run.advance() {}
+        if let Some(intervention) = run.locate(&placement) {
+            run.act(intervention);
+        }
+    }
+    Ok(run.entries())
+}

@@ -1,0 +1,57 @@
+//! Exercises: their texts, and the checker.
+
+use serde::Serialize;
+use tsify::{Ts, Tsify};
+use wasm_bindgen::prelude::*;
+
+use super::{Result, Session, deadline_after, to_js};
+use crate::message::{Argument, Message, message};
+use crate::view::checker::{self, CheckError, Verdict};
+use crate::view::session::ExerciseView;
+
+#[wasm_bindgen]
+pub struct Checker(checker::Checker);
+
+#[derive(Serialize, Tsify)]
+pub struct CheckProgress {
+    /// How many runs have passed.
+    runs: usize,
+    /// How many there may be. It is 1 until the first has passed.
+    total: usize,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    verdict: Option<Verdict>,
+}
+
+#[wasm_bindgen]
+impl Checker {
+    /// Simulates for about `budget_ms`. Do not call it after a verdict.
+    pub fn work(&mut self, budget_ms: f64) -> Result<Ts<CheckProgress>> {
+        let verdict = self.0.work(&mut deadline_after(budget_ms)).map_err(|error| error.to_message())?;
+        let (runs, total) = self.0.progress();
+        to_js(CheckProgress { runs, total, verdict })
+    }
+}
+
+#[wasm_bindgen]
+impl Session {
+    pub fn exercise(&self) -> Result<Option<Ts<ExerciseView>>> {
+        self.0.exercise().map(to_js).transpose()
+    }
+
+    /// The actions of a share link that runs a program's new text from the start.
+    #[wasm_bindgen(js_name = programActions)]
+    pub fn program_actions(&self, client: String, text: String) -> Vec<String> {
+        self.0.program_actions(client, text)
+    }
+
+    /// Throws if the text does not compile.
+    pub fn checker(&self, text: &str) -> Result<Checker> {
+        Ok(Checker(self.0.checker(text).map_err(|error| match error {
+            CheckError::NoExercise => message!("check-no-exercise", name = self.0.lesson().name),
+            CheckError::Compile(errors) => {
+                Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n")
+            }
+            CheckError::Run(error) => error.to_message(),
+        })?))
+    }
+}

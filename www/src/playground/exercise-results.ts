@@ -1,0 +1,100 @@
+// What the Java panel shows of an exercise: the check's progress, its verdict, and the solution.
+
+import { css, html, nothing, type TemplateResult } from "lit";
+
+import type { Failure } from "../engine/index.js";
+import { exerciseMessages } from "../messages/exercise.js";
+import type { Language } from "../messages/language.js";
+import type { Exercise } from "./exercise.js";
+import { withInlineCode } from "./inline-code.js";
+import type { Button } from "./java-programs.js";
+
+interface Editing {
+  /** The editor's. */
+  text: string | undefined;
+  button: Button;
+  showRun(text: string, failure: Failure): unknown;
+}
+
+export function verdictView(
+  { progress, result, view }: Exercise,
+  editing: Editing,
+  language: Language,
+): TemplateResult | typeof nothing {
+  const text = exerciseMessages[language];
+  if (progress)
+    return html`<div class="verdict">
+      <progress aria-label=${text.checking} value=${progress.runs} max=${progress.total}></progress>
+      ${progress.runs > 0 ? text.progress(progress.runs + 1, progress.total) : text.checking}
+    </div>`;
+  if (!result) return nothing;
+  const { failure, summary } = result.verdict;
+  const isEdited = result.text !== editing.text;
+  if (!failure)
+    return isEdited
+      ? nothing
+      : html`<div class="verdict passed" tabindex="0">
+          <p><b>${text.passed}</b> ${summary[language]}</p>
+          <p>${withInlineCode(view.explanation[language])}</p>
+        </div>`;
+  const label = failure.line === undefined ? text.showRun : text.showRunAt(failure.line);
+  return html`<div class="verdict failed" tabindex="0">
+    <p>
+      <b>${withInlineCode(failure.problem[language])}</b>
+      ${failure.causes.map((cause) => cause[language]).join(language === "zh" ? "" : " ")}
+    </p>
+    <p>
+      ${editing.button(label, () => editing.showRun(result.text, failure))}
+      <span>${isEdited ? text.edited : summary[language]}</span>
+    </p>
+    ${failure.exit ? html`<pre>${failure.exit[language]}</pre>` : nothing}
+  </div>`;
+}
+
+export function solutionView({ view }: Exercise, button: Button, use: () => void, language: Language): TemplateResult {
+  const text = exerciseMessages[language];
+  return html`<section class="solution" aria-label=${text.solution} tabindex="0">
+    <p>${withInlineCode(view.explanation[language])}</p>
+    <pre>${view.solution.trimEnd()}</pre>
+    ${button(text.useSolution, use)}
+  </section>`;
+}
+
+export const exerciseStyles = css`
+  .verdicts {
+    display: flex;
+    flex: none;
+    max-height: 42%;
+  }
+  .verdict,
+  .solution {
+    flex: 1;
+    min-width: 0;
+    padding: 6px 10px;
+    overflow: auto;
+    font-size: 13px;
+    line-height: 1.45;
+    overflow-wrap: anywhere;
+  }
+  .verdict.passed {
+    background: var(--_data-fill);
+  }
+  .verdict.failed {
+    background: var(--_lost-fill);
+  }
+  :is(.verdict, .solution) p {
+    margin: 2px 0;
+  }
+  .verdict span {
+    margin-inline-start: 6px;
+  }
+  .verdict progress {
+    width: 40%;
+    margin-inline-end: 8px;
+  }
+  :is(.verdict, .solution) pre {
+    margin: 6px 0;
+    font: 12px/1.45 var(--_mono);
+    white-space: pre-wrap;
+  }
+`;
