@@ -145,7 +145,8 @@ impl Scenario {
     pub fn instance_of(&self, of: &str, name: &str) -> Check<(Client, JavaProgram)> {
         let client = &self.experiment().clients[self.client_named(of)?];
         let program = self.experiment().java_program(of).ok_or_else(|| message!("control-not-java", name = of))?;
-        Ok((Client { name: name.to_owned(), ..client.clone() }, program.clone()))
+        let client = Client { name: name.to_owned(), kind: client.kind, config: self.experiment().java_config(of) };
+        Ok((client, JavaProgram { producer: None, ..program.clone() }))
     }
 
     /// `None` unless the client runs the program of an added share consumer.
@@ -185,7 +186,10 @@ impl Scenario {
     /// The setting's client, and its configuration with the setting applied.
     pub fn config_with(&self, setting: &Setting) -> Result<(ProcessId, BTreeMap<String, String>), InvalidConfig> {
         let bad = |why| InvalidConfig::new(&setting.client, why);
-        self.check_not_java(&setting.client).map_err(bad)?;
+        // A program that takes its settings from the file also takes the reader's.
+        if self.client_named(&setting.client).is_ok_and(|index| !self.programs.has_declared_config(index)) {
+            self.check_not_java(&setting.client).map_err(bad)?;
+        }
         let clients = self.experiment().clients.iter().zip(self.cluster.clients());
         let (client, process) = clients
             .into_iter()

@@ -40,11 +40,6 @@ impl ClientFaults {
         timeouts.min()
     }
 
-    /// Whether a killed program is still to be restarted.
-    pub fn awaits_restart(&self) -> bool {
-        self.0.iter().any(|(_, phase)| matches!(phase, Phase::DownSince(_)))
-    }
-
     /// The index of a fault that is due, and whether it restarts its program.
     fn take_due(&mut self, now: Instant, experiment: &Experiment, recorder: &Recorder) -> Option<(usize, bool)> {
         for position in 0..self.0.len() {
@@ -73,11 +68,15 @@ impl ClientFaults {
 impl Programs {
     pub(super) fn apply_client_faults(&mut self, now: Instant, out: &mut Vec<Order>) {
         while let Some((index, restarts)) = self.client_faults.take_due(now, &self.experiment, &self.recorder) {
-            let FaultKind::KillClient { client, .. } = &self.experiment.faults[index].what else { continue };
+            let FaultKind::KillClient { client, restart, .. } = &self.experiment.faults[index].what else { continue };
+            let will_restart = restart.is_some();
             let Some(owner) = self.experiment.clients.iter().position(|known| known.name == *client) else { continue };
             if !restarts {
                 self.kill(owner, out);
                 self.recorder.fault_began(now, index);
+                if will_restart {
+                    self.processes[owner].begin_after_boot(true);
+                }
             } else if !self.processes[owner].is_running() {
                 self.start_java(owner);
             }

@@ -44,7 +44,7 @@ pub(crate) use self::recorder::ProgramNote;
 use self::recorder::Recorder;
 use self::warm_up::WarmUp;
 pub(crate) use self::workers::Thread;
-use crate::experiment::{Client, Experiment, FaultTransition, Party};
+use crate::experiment::{Client, ClientKind, Experiment, FaultTransition, Party};
 use crate::java::Stream;
 use crate::message::{Message, message};
 use crate::node::{CallId, Command, Duration, Instant, Reply};
@@ -111,6 +111,12 @@ impl Programs {
             java_setup,
         };
         experiment.clients.iter().for_each(|client| programs.load(client));
+        for (owner, client) in experiment.clients.iter().enumerate() {
+            let used = experiment.java_program(&client.name).and_then(|java| java.producer.as_ref());
+            if let Some(producer) = experiment.clients.iter().position(|other| Some(&other.name) == used) {
+                programs.processes.reserve(producer, owner, ClientKind::Producer);
+            }
+        }
         programs
     }
 
@@ -128,8 +134,13 @@ impl Programs {
         let client = &self.experiment.clients[index];
         if let Some(source) = self.experiment.java_program(&client.name) {
             let is_added = self.recorder.begun().is_some();
-            self.programs[index] = Some(Box::new(Java::new(source, client, self.java_setup, is_added)));
-            self.processes.reserve(index, client.kind);
+            self.programs[index] = Some(Box::new(Java::new(
+                source,
+                &self.experiment.java_config(&client.name),
+                self.java_setup,
+                is_added,
+            )));
+            self.processes.reserve(index, index, client.kind);
         }
     }
 
@@ -307,9 +318,7 @@ impl Programs {
 
     /// Every program has ended or is in `repeat forever`, or one of them has failed.
     pub fn ended(&self) -> bool {
-        (self.begun().is_some()
-            && !self.client_faults.awaits_restart()
-            && (0..self.programs.len()).all(|client| self.is_done(client)))
+        (self.begun().is_some() && (0..self.programs.len()).all(|client| self.is_done(client)))
             || !self.measures().failures.is_empty()
     }
 
@@ -343,6 +352,14 @@ impl Programs {
     /// Whether a Java program starts the client. The run mode starts every other one before the warm-up.
     pub(crate) fn is_started_by_program(&self, client: usize) -> bool {
         self.processes.get(client).is_some_and(Process::is_created)
+    }
+
+    /// Whether the experiment declares the client for a Java program, whose `props` have settings from it.
+    pub(crate) fn has_declared_config(&self, client: usize) -> bool {
+        let (clients, owner) = (&self.experiment.clients, self.owner_of(client));
+        let producer = self.experiment.java_program(&clients[owner].name).and_then(|java| java.producer.as_ref());
+        (client == owner || producer == Some(&clients[client].name))
+            && !self.experiment.java_config(&clients[owner].name).is_empty()
     }
 
     /// For a client that a Java program has added, the name of that program. Otherwise its own.

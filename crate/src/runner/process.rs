@@ -184,9 +184,9 @@ impl Processes {
         self.0.push(process);
     }
 
-    /// Leaves the start of a declared client to its own program.
-    pub fn reserve(&mut self, client: usize, kind: ClientKind) {
-        self[client].created.get_or_insert(Created::new(client, kind, None));
+    /// Leaves the start of a declared client to the program of `owner`.
+    pub fn reserve(&mut self, client: usize, owner: usize, kind: ClientKind) {
+        self[client].created.get_or_insert(Created::new(owner, kind, None));
     }
 
     /// Starts a client in the process of `owner`, and returns its index. The declaration's name is used only if no place

@@ -8,9 +8,10 @@ use self::compiler::at_start;
 pub(crate) use self::compiler::library_classes;
 pub(crate) use self::compiler::{Compilation, compile, completions, executable, kind_of};
 pub(crate) use self::customs::HANDLE_METHOD;
-use super::Experiment;
+use super::{Client, Experiment};
 use crate::java::CompileError;
 use crate::message::message;
+use crate::ordered::BTreeMap;
 use crate::script::program::{JavaListing, JavaProgram, Program, Surroundings};
 
 const NO_OPERATION: &str = "\nThread.yield();";
@@ -36,23 +37,28 @@ impl Experiment {
         self.program_of(client)?.java_source()
     }
 
+    /// The customary `props` of a client's Java program: its settings, and those of the producer that it uses.
+    pub(crate) fn java_config(&self, client: &str) -> BTreeMap<String, String> {
+        let producer = self.java_program(client).and_then(|program| program.producer.as_deref());
+        let clients = producer.into_iter().chain([client]).filter_map(|name| self.client(name));
+        clients.flat_map(|client| client.config.clone()).collect()
+    }
+
     /// Replaces the text of a client's Java program. A text without statements does nothing.
     pub(crate) fn replace_java(&mut self, client: &str, text: &str) -> Result<(), Vec<CompileError>> {
-        let config = self.clients.iter_mut().find(|known| known.name == client).map(|known| &mut known.config);
+        let config = self.java_config(client);
         let program = self.programs.iter_mut().find(|program| program.client == client);
-        let Some((config, (mut java, program))) =
-            config.zip(program.and_then(|it| Some((it.java_source()?.clone(), it))))
-        else {
+        let Some((mut java, program)) = program.and_then(|it| Some((it.java_source()?.clone(), it))) else {
             return Err(at_start(message!("control-not-java", name = client)));
         };
         text.clone_into(&mut java.files[0].text);
-        if compile(&java.files, config)?.code.is_none() {
+        if compile(&java.files, &config)?.code.is_none() {
             java.files[0].setup += NO_OPERATION;
         }
-        if !compile(&java.files, config)?.takes_config {
-            config.clear();
+        if !compile(&java.files, &config)?.takes_config {
+            let is_own = |known: &&mut Client| known.name == client || Some(&known.name) == java.producer.as_ref();
+            self.clients.iter_mut().filter(is_own).for_each(|known| known.config.clear());
         }
-        executable(&java.files, config)?;
         *program = Program { kept: std::mem::take(&mut program.kept), ..java.into_program(client) };
         Ok(())
     }

@@ -36,12 +36,16 @@ pub(super) fn check(experiment: &Experiment, program: &Program) -> Vec<ParseErro
     errors
 }
 
-fn check_producer(experiment: &Experiment, name: &str) -> Option<Message> {
+pub(super) fn check_producer(experiment: &Experiment, name: &str) -> Option<Message> {
     let is_producer = experiment.client(name).is_some_and(|client| client.kind == ClientKind::Producer);
     if !is_producer || experiment.program_of(name).is_some() {
         return Some(message!("file-use-needs-producer", name));
     }
-    let users = experiment.programs.iter().filter(|program| program.used_producer() == Some(name)).count();
+    let users = experiment
+        .programs
+        .iter()
+        .filter(|program| program.used_producer().or_else(|| program.java_source()?.producer.as_deref()) == Some(name))
+        .count();
     (users > 1).then(|| message!("file-producer-used-twice", name))
 }
 

@@ -69,6 +69,8 @@ struct Clients<'a> {
     /// The text of each program, with its client if that is valid.
     programs: Vec<(Option<NameAndKind<'a>>, At<&'a str>)>,
     java: Vec<Program>,
+    /// The `use` of each Java program that has one.
+    used: Vec<At<&'a str>>,
 }
 
 type NameAndKind<'a> = (&'a str, ClientKind);
@@ -151,6 +153,11 @@ impl<'a> Reader<'a> {
         }
         settings.check(self.source, &experiment);
         self.check_programs(&experiment, &texts);
+        for name in clients.used {
+            references::check_producer(&experiment, name.value)
+                .into_iter()
+                .for_each(|why| self.source.report_at(name.byte, why));
+        }
         let presentation = Presentation { labels: clients.labels, ..present(&experiment, &names) };
         Variant { choices: self.choices.clone(), experiment, unjudged, presentation }
     }
@@ -194,6 +201,7 @@ impl<'a> Reader<'a> {
             let client =
                 client.map(|(name, kind)| Client { name: name.into(), kind, config: without_positions(&config) });
             clients.java.extend(java::read(self.source, &mut section, client.as_ref()));
+            clients.used.extend(section.optional("use", Section::text).ok().flatten());
             if let Some(client) = client {
                 clients.valid.push(client);
                 settings.clients.push(At { value: config, byte: section.byte });

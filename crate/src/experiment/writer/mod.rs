@@ -192,12 +192,16 @@ impl Writer {
         self.config("[client.config]", &client.config);
     }
 
-    fn java(&mut self, JavaProgram { files, start_at, stop_at, is_endless, processing, tables }: &JavaProgram) {
+    fn java(
+        &mut self,
+        JavaProgram { files, start_at, stop_at, is_endless, processing, producer, tables }: &JavaProgram,
+    ) {
         let Some((own, classes)) = files.split_first() else { return };
         if *start_at > Duration::ZERO {
             self.text("start_at", &duration(*start_at));
         }
         stop_at.iter().for_each(|stop_at| self.text("stop_at", &duration(*stop_at)));
+        producer.iter().for_each(|producer| self.text("use", producer));
         if *is_endless {
             self.value("endless", true);
         }

@@ -68,7 +68,7 @@ fn generated(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
 /// A script's translation, or the complete files of a Java program.
 fn files_of(experiment: &Experiment, client: &Client) -> Option<Vec<Source>> {
     match experiment.java_program(&client.name) {
-        Some(program) => Some(compile(&program.files, &client.config).ok()?.files.clone()),
+        Some(program) => Some(compile(&program.files, &experiment.java_config(&client.name)).ok()?.files.clone()),
         None => {
             let listing = experiment.java(&client.name)?;
             Some(vec![Source::new(format!("{}.java", listing.class_name), &listing.complete, "")])

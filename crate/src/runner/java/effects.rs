@@ -53,7 +53,8 @@ impl Effects<'_, '_> {
         let record =
             ConsumerRecord { partition, offset, timestamp: -1, leader_epoch: -1, key, value, headers: Vec::new() };
         let index = offset.unsigned_abs().checked_rem(self.processing.len() as u64);
-        let duration = index.map_or(DEFAULT_PROCESSING_TIME, |index| self.processing[index as usize]);
+        let own = index.map_or(DEFAULT_PROCESSING_TIME, |index| self.processing[index as usize]);
+        let duration = self.cx.processing_time().unwrap_or(own);
         let (now, experiment) = (self.cx.now, self.cx.experiment);
         Operation::Handle { record: record.clone(), until: now + duration }.note(self.line, self.cx);
         self.cx.recorder.declare_list(HANDLED, experiment);

@@ -19,11 +19,12 @@ use self::output::Output;
 use super::context::Context;
 use super::program::{Outline, Position, Program};
 use super::recorder::ProgramNote;
+use crate::experiment::Experiment;
 use crate::experiment::java::{HANDLE_METHOD, executable};
-use crate::experiment::{Client, Experiment};
 use crate::java::{Bytecode, Clock, Exit, Location, Machine, Source, Stream, ThreadState};
 use crate::message::{Message, message};
 use crate::node::{CallId, Duration, Instant, Reply, Rng};
+use crate::ordered::BTreeMap;
 use crate::script::program::JavaProgram;
 
 /// How long the shutdown hooks may take: twice the timeout of a consumer's `close()`.
@@ -93,8 +94,13 @@ struct Jvm {
 }
 
 impl Java {
-    pub(super) fn new(source: &JavaProgram, client: &Client, setup: JavaSetup, is_added: bool) -> Java {
-        let code = executable(&source.files, &client.config);
+    pub(super) fn new(
+        source: &JavaProgram,
+        config: &BTreeMap<String, String>,
+        setup: JavaSetup,
+        is_added: bool,
+    ) -> Java {
+        let code = executable(&source.files, config);
         Java {
             setup,
             source: Arc::new(source.clone()),
@@ -288,7 +294,11 @@ impl Program for Java {
     }
 
     fn outline<'a>(&self, _: &'a Experiment) -> Outline<'a> {
-        Outline::default()
+        let times = self.source.processing.iter().copied();
+        Outline {
+            processing_time: self.handles_records().then(|| times.max().unwrap_or_default()),
+            ..Outline::default()
+        }
     }
 
     fn as_java(&self) -> Option<&Java> {

@@ -19,6 +19,8 @@ pub struct JavaProgram {
     pub(crate) is_endless: bool,
     /// How long the supplied `handle` takes. The times repeat by offset.
     pub(crate) processing: Vec<Duration>,
+    /// A declared producer without a program, which stands for the first one that it creates.
+    pub(crate) producer: Option<String>,
     /// Those of the database that are known from the start.
     pub(crate) tables: Vec<String>,
 }
@@ -32,6 +34,7 @@ impl JavaProgram {
             stop_at: None,
             is_endless: false,
             processing: Vec::new(),
+            producer: None,
             tables: Vec::new(),
         }
     }

@@ -42,9 +42,9 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<Point> {
         ExerciseFault::Crash => true,
         ExerciseFault::Rebalance => !matches!(step.kind, StepKind::Send | StepKind::Write { .. }),
         ExerciseFault::LostResponse => step.request.is_some(),
-        ExerciseFault::RetriableError | ExerciseFault::Reject | ExerciseFault::Failover => {
-            step.kind == StepKind::Produce
-        }
+        // A broker accepts any sequence number from a new producer, so not even idempotence survives the first one failing.
+        ExerciseFault::RetriableError => step.kind == StepKind::Produce { is_first: false },
+        ExerciseFault::Reject | ExerciseFault::Failover => matches!(step.kind, StepKind::Produce { .. }),
     };
     let point = |at, owner, step| {
         let previous = steps.iter().rfind(|earlier| earlier.owner == owner && earlier.at < at).cloned();

@@ -4,13 +4,16 @@
 
 use bytes::Bytes;
 
+use crate::disk::Slice;
 use crate::lab::Lab;
 use crate::node::{ConsumerRecord, Duration, Instant, TopicPartition};
+use crate::record::Batch;
 use crate::runner::{Operation, ProgramNote};
 use crate::sim::{Cause, Event, EventKind, WriteId};
 use crate::view::observer::history::client_of;
 use crate::view::story::sent_bytes;
-use crate::wire::ApiKey;
+use crate::wire::messages::produce::ProduceRequest;
+use crate::wire::{ApiKey, RequestFrame};
 
 /// Later ones get no faults.
 const STEPS_MAX: usize = 1_000;
@@ -31,13 +34,21 @@ pub(super) struct Step {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum StepKind {
     Handle,
-    Write { table: String, is_delete: bool },
+    Write {
+        table: String,
+        is_delete: bool,
+    },
     CommitDatabase,
     Send,
-    Produce,
+    /// `is_first`: it has the sequence number 0 of a partition.
+    Produce {
+        is_first: bool,
+    },
     CommitOffsets,
     SendOffsets,
-    EndTransaction { commits: bool },
+    EndTransaction {
+        commits: bool,
+    },
 }
 
 impl Step {
@@ -86,6 +97,15 @@ pub(super) fn text_of(value: &Option<Bytes>) -> String {
 
 fn id_of(record: &ConsumerRecord) -> RecordId {
     (record.partition.clone(), record.offset)
+}
+
+fn starts_sequence(frame: &Bytes) -> bool {
+    let request = RequestFrame::new(frame.slice(4..)).ok().and_then(|request| request.read::<ProduceRequest>());
+    let mut partitions = request.into_iter().flat_map(|it| it.topic_data).flat_map(|topic| topic.partition_data);
+    partitions.any(|partition| match partition.records {
+        Some(Slice::Bytes(bytes)) => Batch::new(bytes).is_ok_and(|batch| batch.base_sequence() == 0),
+        _ => false,
+    })
 }
 
 impl Process {
@@ -199,7 +219,7 @@ impl ProgramTrace {
             let Some(frame) = sent_bytes(event, Cause { event: event.id, effect: Some(effect) }) else { continue };
             let api = frame.get(4..).and_then(<[u8]>::first_chunk).map(|key| ApiKey(i16::from_be_bytes(*key)));
             let (kind, line, items) = match api {
-                Some(ApiKey::PRODUCE) => (StepKind::Produce, None, Vec::new()),
+                Some(ApiKey::PRODUCE) => (StepKind::Produce { is_first: starts_sequence(&frame) }, None, Vec::new()),
                 Some(ApiKey::END_TXN) => {
                     let (line, commits) = process.end_transaction;
                     (StepKind::EndTransaction { commits }, line, Vec::new())

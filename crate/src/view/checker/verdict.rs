@@ -190,7 +190,7 @@ fn phrase(step: &Step, item: Option<&str>) -> Message {
         StepKind::Write { table, is_delete: true } => message!("check-step-delete", who, what, table = excerpt(table)),
         StepKind::CommitDatabase => message!("check-step-commit-database", who),
         StepKind::Send => message!("check-step-send", who, what),
-        StepKind::Produce => produced(),
+        StepKind::Produce { .. } => produced(),
         StepKind::CommitOffsets if step.line.is_none() => message!("check-step-auto-commit", what),
         StepKind::CommitOffsets => message!("check-step-commit", who, what),
         StepKind::SendOffsets => message!("check-step-send-offsets", who),

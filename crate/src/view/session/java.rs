@@ -116,7 +116,7 @@ impl Session {
     /// Of a program at the position, with its client's settings.
     pub fn check_java(&self, name: &str) -> Option<JavaCheck> {
         let experiment = self.replay.experiment();
-        Some(JavaCheck::with_config(experiment.java_program(name)?.files.clone(), &experiment.client(name)?.config))
+        Some(JavaCheck::with_config(experiment.java_program(name)?.files.clone(), &experiment.java_config(name)))
     }
 
     pub fn find_stop(&self, query: &StopQuery) -> Result<Option<FoundStop>, SessionError> {
