@@ -6,6 +6,7 @@ import { pathToFileURL } from "node:url";
 import type * as Engine from "../../www/pkg/steplog.js";
 import { readJavaLibrary } from "../../www/scripts/java-library.js";
 import { root } from "../../www/scripts/root.mjs";
+import type { Catalog } from "../../www/src/site/catalog.js";
 import type { Row } from "./table.ts";
 
 const SECOND_US = 1_000_000;
@@ -21,6 +22,7 @@ async function open(preset: string) {
   const url = `${pathToFileURL(join(root, "www/pkg/steplog.js")).href}?${String(instances++)}`;
   const engine = (await import(url)) as typeof Engine;
   const { memory } = engine.initSync({ module: readFileSync(join(root, "www/pkg/steplog_bg.wasm")) });
+  engine.setJavaLibrary(readJavaLibrary());
   const session = new engine.Session(readFileSync(join(root, `www/public/experiments/${preset}.bin`)), undefined, {});
   const runTo = (us: number): void => {
     session.runUntil(us);
@@ -147,7 +149,6 @@ const JAVA_CONSUMER = "while (running) for (var record : consumer.poll(Duration.
 
 async function javaRows(seconds: number): Promise<Row[]> {
   const { engine, session, runFor, megabytes } = await open("playground-single");
-  engine.setJavaLibrary(readJavaLibrary());
   const toFirstOutput = (name: string, text: string): number =>
     elapsedMs(() => {
       const { sources: files } = engine.checkJava([{ name: "Listing.java", text }]);
@@ -181,6 +182,21 @@ async function javaRows(seconds: number): Promise<Row[]> {
   ];
 }
 
+/** A pass tries every run, so it takes longest. The class library is parsed by then, as it is in an editor. */
+async function exerciseRows(): Promise<Row[]> {
+  const catalog = readFileSync(join(root, "www/public/experiments/index.json"), "utf8");
+  const rows: Row[] = [];
+  for (const { name } of (JSON.parse(catalog) as Catalog).experiments.filter(({ isExercise }) => isExercise)) {
+    const { session } = await open(name);
+    const ours = elapsedMs(() => {
+      const { verdict } = session.checker(session.exercise()?.solution ?? "").work(Infinity);
+      if (!verdict || verdict.failure) throw new Error(`the solution of ${name} does not pass`);
+    });
+    rows.push({ what: `Check of the solution of ${name}`, ours, unit: "ms", most: 3000 });
+  }
+  return rows;
+}
+
 /** `timeScale` multiplies the cluster time of the long runs. */
 export async function playgroundRows({ timeScale }: { timeScale: number }): Promise<Row[]> {
   const stream = { kind: "stream", client: "Producer", topic: "orders", perSecond: 5, keys: 5 } as const;
@@ -190,5 +206,6 @@ export async function playgroundRows({ timeScale }: { timeScale: number }): Prom
     ...(await longRun("5 brokers, 30 partitions, 100 records/s, 10 min", "playground-large", 600 * timeScale)),
     ...(await manyActions()),
     ...(await javaRows(3600 * timeScale)),
+    ...(await exerciseRows()),
   ];
 }

@@ -58,3 +58,10 @@ test("challenges 9 and 10 follow 8, and are solved in the shop's settings", asyn
   await expect(lab.counter("B in the log")).toHaveText(/^1\s\d{3}$/);
   await solveNext("three orders", ["acks=all", "delivery.timeout.ms=10000"]);
 });
+
+test("a new consumer joins the challenge's group, also before that has a member", async ({ lab, page }) => {
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await lab.open("challenge-1-lag", 'mode="playground"');
+  await lab.button("+ Consumer").click();
+  await expect(lab.popover.locator('input[name="group"]')).toHaveValue("billing");
+});

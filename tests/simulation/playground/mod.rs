@@ -2,6 +2,7 @@
 
 mod actions;
 mod console;
+mod edited_programs;
 mod export;
 mod java;
 mod journal;

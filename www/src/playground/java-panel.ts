@@ -81,7 +81,7 @@ export class StepJavaPanel extends LitElement {
       .actions {
         align-items: center;
       }
-      .actions .primary {
+      .actions button:has(.icon) {
         display: flex;
         align-items: center;
         gap: 4px;

@@ -57,10 +57,11 @@ export class JavaPrograms {
     return this.#rerunsDeclared && this.names.includes(name) && !this.#run.journal.some(isAdded);
   }
 
-  /** Pauses at t = 0 of a run in which a declared program has this text. */
+  /** Pauses at the opening of a run in which a declared program has this text. */
   load(name: string, text: string): Promise<void> {
-    this.#run.breakpoints.clear();
-    return this.#run.openLink(this.#run.session.programActions(name, text));
+    const run = this.#run;
+    run.breakpoints.clear();
+    return run.openLink(run.session.programActions(name, text), run.state.lesson.opening?.us);
   }
 
   /** Pauses right before the last fault of a run that a check has found. */

@@ -54,6 +54,7 @@ pub(super) enum Problem {
 pub(super) struct Taken {
     pub at: Instant,
     pub ordinal: u64,
+    pub trace_hash: u64,
     pub intervention: Intervention,
 }
 
@@ -144,7 +145,8 @@ impl Trial {
     }
 
     fn take(&mut self, at: Instant, intervention: Intervention, action: &Action) {
-        self.taken.push(Taken { at, ordinal: self.lab.next_ordinal(), intervention });
+        let (ordinal, trace_hash) = (self.lab.next_ordinal(), self.lab.world().trace_hash().value());
+        self.taken.push(Taken { at, ordinal, trace_hash, intervention });
         self.trace.active_at = self.trace.active_at.max(at);
         self.lab.act(at, action);
     }

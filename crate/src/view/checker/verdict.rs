@@ -11,6 +11,7 @@ use super::trial::{DURATION_MAX, Problem, Taken, Trial};
 use crate::experiment::Experiment;
 use crate::experiment::exercise::{ExerciseFault, ITEM};
 use crate::message::{Message, message};
+use crate::sim::ReplayDiverged;
 use crate::spelling::excerpt;
 use crate::view::action::{Entry, TimePosition};
 use crate::view::run::{Intervention, Placement, WarmUp};
@@ -205,7 +206,7 @@ fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<Entry>, Ru
         return Ok(Vec::new());
     }
     let mut run = WarmUp::new(Arc::clone(experiment), None)?.finish()?;
-    for Taken { at, ordinal, intervention } in trial.taken.iter().cloned() {
+    for Taken { at, ordinal, trace_hash, intervention } in trial.taken.iter().cloned() {
         let us = since(trial.lab.begun().unwrap_or_default(), at);
         let (events, placement) = match intervention {
             Intervention::Control(control) => {
@@ -216,9 +217,8 @@ fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<Entry>, Ru
         };
         run.set_horizon(TimePosition { us, events });
         while run.advance() {}
-        if let Some(intervention) = run.locate(&placement) {
-            run.act(intervention);
-        }
+        let intervention = run.locate(&placement).filter(|_| run.lab().world().trace_hash().value() == trace_hash);
+        run.act(intervention.ok_or(ReplayDiverged { branch: 0, ordinal })?);
     }
     Ok(run.entries())
 }

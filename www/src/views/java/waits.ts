@@ -7,6 +7,8 @@ import type { JavaMessages } from "../../messages/java.js";
 /** The first whose class and method match applies. Any other call waits for a thread. */
 const WAITS: [classes: RegExp, methods: RegExp, keyof JavaMessages["waits"]][] = [
   [/^/, /^sleep$/, "sleep"],
+  [/^Handler$/, /^/, "processing"],
+  [/^Database$/, /^/, "database"],
   [/^FutureRecordMetadata$/, /^/, "acknowledgement"],
   [/^Kafka/, /^close$/, "close"],
   [/^Kafka.*Consumer$/, /^poll$/, "records"],

@@ -1,0 +1,85 @@
+// An exercise in the page. tests/exercises checks the verdicts of all of them.
+import type { Locator } from "@playwright/test";
+
+import { PHONE, axeViolations, expect, test, type Lab } from "./lab.js";
+
+const editor = ({ element }: Lab): Locator => element.locator(".cm-content");
+const verdict = ({ element }: Lab): Locator => element.locator(".verdict");
+const CURE = "while (running) { for (var r : consumer.poll(Duration.ofSeconds(1))) handle(r); consumer.commitSync(); }";
+
+async function open(lab: Lab, link = ""): Promise<void> {
+  await lab.open("lose-no-order", "", link);
+  await expect(editor(lab)).toBeVisible();
+}
+
+test("a check names the crash, and one click opens its run at that line", async ({ lab, page }) => {
+  await open(lab);
+  await lab.button("Check").click();
+  await expect(verdict(lab)).toContainText(
+    /order-\d was never billed\.\s+The process crashed after line 3 committed it, before line 5 handled it\./,
+  );
+  expect(await axeViolations(page, "step-lab")).toEqual([]);
+  await lab.button("Show this run at line 5").click();
+  await expect(lab.element.locator(".listing [aria-current]")).toContainText("handle(record)");
+  await lab.button("+10 s").click();
+  await expect(lab.element.locator(".counters")).toContainText("never processed");
+
+  const { link } = await lab.status();
+  await page.evaluate(() => localStorage.clear());
+  await open(lab, link);
+  await lab.button("+10 s").click();
+  await expect(lab.element.locator(".counters")).toContainText("never processed");
+});
+
+test("the reader's code survives a reload, passes, and is in its link", async ({ lab, page }) => {
+  await page.setViewportSize(PHONE);
+  await open(lab);
+  await editor(lab).fill("consumer.pol();");
+  await lab.button("Check").click();
+  await expect(lab.element.getByRole("list", { name: "Errors" })).toContainText("pol");
+  await expect(verdict(lab)).toHaveCount(0);
+
+  await editor(lab).fill(CURE);
+  await page.reload();
+  await expect(editor(lab)).toHaveText(CURE);
+  await lab.button("Check").click();
+  await expect(verdict(lab)).toContainText(/Solved\. Passed \d+ runs: 1 without faults, \d+ with a crash.*no proof/);
+  await page.reload();
+  await expect(editor(lab)).toHaveText(CURE);
+
+  const { link } = await lab.status();
+  await lab.button("Reset").click();
+  await expect(editor(lab)).toContainText("var records");
+  await open(lab, link);
+  await expect(editor(lab)).toHaveText(CURE);
+});
+
+test("a check shows its progress and can be cancelled, and hints come one at a time", async ({ lab }) => {
+  await open(lab);
+  // A program that polls this often has a long check.
+  await editor(lab).fill(CURE.replace("ofSeconds(1)", "ofMillis(2)"));
+  await lab.button("Check").click();
+  await expect(verdict(lab)).toContainText(/Run \d+ of up to \d+/);
+  await lab.button("Cancel").click();
+  await expect(verdict(lab)).toHaveCount(0);
+
+  const hint = lab.element.locator(".challenge-hint");
+  await lab.button("Hint").click();
+  await expect(hint).toContainText("After a restart");
+  await lab.button("Next hint").click();
+  await expect(hint).toContainText("commitSync()");
+  await lab.button("Solution").click();
+  await lab.button("Put it in the editor").click();
+  await expect(editor(lab)).toContainText(/handle\(record\);.*commitSync/s);
+});
+
+test("a lesson's Java is edited, and then meets the lesson's crash", async ({ lab }) => {
+  await lab.open("worker-threads", 'view="code"');
+  await lab.button("Edit").click();
+  await expect(editor(lab)).toContainText("newFixedThreadPool");
+  await editor(lab).fill(`consumer.subscribe(List.of("shipments"));\n${CURE}`);
+  await lab.button("Run").click();
+  await lab.button("+10 s").click();
+  await expect(lab.element.locator(".stdout").last()).toHaveText("shipments-0@2 B1");
+  await expect(lab.element.locator(".card.client", { hasText: "Shipping" })).toContainText("restarted");
+});
