@@ -6,6 +6,7 @@ import { basename, join } from "node:path";
 
 import { root } from "../../www/scripts/root.mjs";
 import { steplog } from "../support/binary.mjs";
+import { asRecorded } from "../support/experiments.mjs";
 import { temporaryDirectory } from "../support/processes.mjs";
 import { QUICK_JVM, libraries } from "./libraries.js";
 
@@ -34,6 +35,12 @@ export const experiments = (JSON.parse(output("list", "--json")) as Listed[]).fi
   ({ clients }) => clients.length > 0,
 );
 
+/** As they were recorded on Apache Kafka: with scripts only. */
+export const recordedExperiments = experiments.flatMap((experiment) => {
+  const path: string = asRecorded(experiment.name);
+  return path === experiment.name ? [experiment] : (JSON.parse(output("list", path, "--json")) as Listed[]);
+});
+
 /** The path of an experiment that exists only for these tests. */
 export const fixture = (name: string): string => join(root, "tests/java", `${name}.toml`);
 
@@ -55,8 +62,10 @@ export function generate(experiment: string, knobs: string[] = []): Program[] {
       const source = readFileSync(file, "utf8");
       // On the first line, so that javac's line numbers are those of the generated file.
       writeFileSync(file, `package ${packageName}; ${source}`);
-      const client = /^\/\/ Client (.*) of the steplog experiment/.exec(source)?.[1] ?? assert.fail(source);
-      return { client, className: basename(file, ".java"), packageName, file, source };
+      const className = basename(file, ".java");
+      // A client's own Java has no header, and is named after the client.
+      const client = /^\/\/ Client (.*) of the steplog experiment/.exec(source)?.[1] ?? className;
+      return { client, className, packageName, file, source };
     });
 }
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 
 import { root } from "../../www/scripts/root.mjs";
-import { listed } from "../support/experiments.mjs";
+import { asRecorded, listed } from "../support/experiments.mjs";
 import * as install from "../support/install.mjs";
 import { java, javaCommand, oracleHome, startKafka, temporaryDirectory } from "../support/processes.mjs";
 import { runPrograms } from "./kafka-client.mjs";
@@ -79,7 +79,7 @@ const experiments: Record<string, object> = {};
 for (const round of ROUNDS) {
   const topics: string[] = [];
   for (const name of Object.keys(round)) {
-    const experiment = listed(name) as { topics: { name: string }[] };
+    const experiment = listed(name, asRecorded) as { topics: { name: string }[] };
     topics.push(...experiment.topics.map((topic) => topic.name));
     const cluster = { port: PORT, address: kafka.address, proxies: undefined };
     const { printed, kept } = (await runPrograms(experiment, cluster)) as { printed: string[]; kept?: object };

@@ -5,7 +5,7 @@ import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../www/scripts/root.mjs";
-import { experiments, listed } from "../support/experiments.mjs";
+import { asRecorded, experiments, listed } from "../support/experiments.mjs";
 import { javaCommand, oracle, oracleHome } from "../support/processes.mjs";
 import { hook, runWithKafkaClient } from "./kafka-client.mjs";
 import { shareClusters } from "./shared-cluster.ts";
@@ -32,7 +32,7 @@ export function recordable() {
 /** Runs each `RUNS` times on fresh clusters and writes its file. Returns whether all succeeded. */
 export async function record(names, port) {
   for (const name of names.filter(isOutage)) await recordOutage(name, port);
-  const experiments = names.filter((name) => !isOutage(name)).map((name) => listed(name));
+  const experiments = names.filter((name) => !isOutage(name)).map((name) => listed(name, asRecorded));
   let written = 0;
   for (const set of shareClusters(experiments)) written += await recordExperiments(set, port);
   return written === experiments.length;

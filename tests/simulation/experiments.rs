@@ -226,8 +226,12 @@ fn check_fact(experiment: &Experiment, fact: &Fact, mismatches: &mut Mismatches)
 /// The scenario of every combination of knob values, with only the facts that are judged in it. Combinations without
 /// such facts, and repeats such as twins, are left out.
 fn judged_variants() -> Vec<Experiment> {
+    judged_variants_of(experiment::all_lessons().unwrap())
+}
+
+fn judged_variants_of(lessons: Vec<Lesson>) -> Vec<Experiment> {
     let mut experiments = Vec::new();
-    for variant in experiment::all_lessons().unwrap().into_iter().flat_map(|lesson| lesson.variants) {
+    for variant in lessons.into_iter().flat_map(|lesson| lesson.variants) {
         let mut experiment = variant.experiment;
         experiment.facts.retain(|fact| !variant.unjudged.contains(&fact.name));
         if !experiment.facts.is_empty() && !experiments.contains(&experiment) {
@@ -290,10 +294,38 @@ fn every_structural_fact_holds_in_every_recorded_run_of_apache_kafka() {
     assert!(checked > 100, "only {checked} were checked");
 }
 
+/// What the recorder runs in place of a lesson in Java.
+fn with_scripts(lesson: &Lesson) -> Option<Lesson> {
+    let path = root().join("tests/oracle/scripts").join(&lesson.variants[0].experiment.name);
+    path.exists().then(|| experiment::find_lesson(path.to_str().unwrap()).unwrap())
+}
+
+#[test]
+fn a_lesson_in_java_has_the_topics_and_settings_of_its_recorded_scripts() {
+    // A script's `client.id` is its name by default.
+    let settings = |experiment: &Experiment| -> Vec<Json> {
+        let client = |client: &Client| {
+            let mut config = json!(client.config);
+            config["client.id"] = json!(client.config.get("client.id").unwrap_or(&client.name));
+            json!({ "name": client.name, "config": config })
+        };
+        experiment.clients.iter().map(client).collect()
+    };
+    for lesson in experiment::all_lessons().unwrap() {
+        let Some(scripts) = with_scripts(&lesson) else { continue };
+        assert_eq!(lesson.variants.len(), scripts.variants.len());
+        for (java, script) in lesson.variants.iter().zip(&scripts.variants) {
+            let (java, script) = (&java.experiment, &script.experiment);
+            assert_eq!((&java.topics, settings(java)), (&script.topics, settings(script)), "{}", java.name);
+        }
+    }
+}
+
 #[test]
 fn experiments_are_unchanged_since_they_were_recorded() {
     let mut changed = BTreeSet::new();
-    for experiment in judged_variants() {
+    let lessons = experiment::all_lessons().unwrap().into_iter().map(|lesson| with_scripts(&lesson).unwrap_or(lesson));
+    for experiment in judged_variants_of(lessons.collect()) {
         let lines = |client: &Client| experiment.program_of(&client.name).map(|program| &program.lines);
         let client = |client: &Client| json!({ "name": client.name, "config": client.config, "lines": lines(client) });
         let clients: Json = experiment.clients.iter().map(client).collect();

@@ -1,6 +1,6 @@
 // Lists the built-in experiments and runs them in any run mode, for the test scripts.
 import { spawn, spawnSync } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../www/scripts/root.mjs";
 import { steplog } from "./binary.mjs";
@@ -48,13 +48,19 @@ export const judgedIn = (place) =>
     .filter(({ places, facts }) => places.includes(place) && facts.length > 0)
     .map(({ name }) => name);
 
+/** The recorder runs only scripts, so it takes a lesson in Java from `tests/oracle/scripts`. Returns a path or the name. */
+export function asRecorded(name) {
+  const path = join(root, "tests/oracle/scripts", name, "experiment.toml");
+  return existsSync(path) ? path : name;
+}
+
 /**
  * An experiment's entry in `steplog list --json`: its nodes, topics and clients with Kafka's keys. A name such as
- * `hot-key+key=order` also sets knobs.
+ * `hot-key+key=order` also sets knobs. `locate` gives the name or path to list.
  */
-export function listed(name) {
+export function listed(name, locate = (experiment) => experiment) {
   const [experiment, ...knobs] = name.split("+");
-  const [entry] = list(experiment, ...knobs.flatMap((knob) => ["--knob", knob]));
+  const [entry] = list(locate(experiment), ...knobs.flatMap((knob) => ["--knob", knob]));
   return { ...entry, name };
 }
 

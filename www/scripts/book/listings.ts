@@ -1,10 +1,10 @@
 // The figures of the book's output listings, which book/listings.toml names. Ours are computed by running the
 // experiment, and Kafka's are read from a recording. A cell without a value fails the build.
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 
-import { FinishedRun } from "../../pkg/steplog.js";
+import { FinishedRun, compileCatalog } from "../../pkg/steplog.js";
 import { type Experiments, findExperiment } from "../experiments.js";
 import { root } from "../root.mjs";
 import { bilingual, inContext, parseToml } from "../toml-file.js";
@@ -50,7 +50,7 @@ export interface Compared extends Listing {
 export function compareListings(experiments: Experiments, text = readFileSync(join(root, FILE), "utf8")): Compared[] {
   const runs = new Map<string, FinishedRun>();
   const compare = (listing: Listing): Compared => {
-    const { bytes } = findExperiment(experiments, listing.experiment);
+    const bytes = asRecorded(experiments, listing.experiment);
     const run = runs.get(listing.experiment) ?? new FinishedRun(bytes);
     runs.set(listing.experiment, run);
     const files = listing.figures.map(({ kafka = TOOL_OUTPUT }) => kafka.replace(/#.*/, ""));
@@ -65,6 +65,15 @@ export function compareListings(experiments: Experiments, text = readFileSync(jo
   } finally {
     for (const run of runs.values()) run.free();
   }
+}
+
+/** The programs that ran on Apache Kafka. For a lesson in Java those are the scripts in tests/oracle/scripts. */
+function asRecorded(experiments: Experiments, name: string): Uint8Array {
+  const file = join(root, "tests/oracle/scripts", name, "experiment.toml");
+  const [scripts] = existsSync(file)
+    ? compileCatalog({ experiments: [[name, readFileSync(file, "utf8")]], files: [] })
+    : [];
+  return (scripts ?? findExperiment(experiments, name)).bytes;
 }
 
 function rows({ experiment, tool, note, figures }: Listing, compiled: Uint8Array, run: FinishedRun): Row[] {
