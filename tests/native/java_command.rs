@@ -2,6 +2,8 @@
 
 use super::broker_process::{stderr, steplog};
 
+const SCRIPTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/oracle/scripts/at-least-once/experiment.toml");
+
 fn stdout(arguments: &[&str]) -> String {
     let output = steplog(arguments);
     assert_eq!(output.status.code(), Some(0), "{arguments:?}: {}", stderr(&output));
@@ -12,7 +14,7 @@ fn stdout(arguments: &[&str]) -> String {
 fn it_writes_one_file_per_program_with_the_text_that_it_prints() {
     let directory = tempfile::tempdir().unwrap();
     let out = directory.path().join("new");
-    let paths = stdout(&["java", "at-least-once", "--out", out.to_str().unwrap()]);
+    let paths = stdout(&["java", SCRIPTS, "--out", out.to_str().unwrap()]);
     let expected = ["ProducerApp.java", "ConsumerApp.java", "OperatorApp.java"].map(|file| out.join(file));
     assert_eq!(paths.lines().collect::<Vec<_>>(), expected.each_ref().map(|path| path.to_str().unwrap()));
     let files = expected.map(|path| {
@@ -21,8 +23,8 @@ fn it_writes_one_file_per_program_with_the_text_that_it_prints() {
         assert_eq!(checksum.len(), "01234567\n".len());
         program.to_owned()
     });
-    assert_eq!(stdout(&["java", "at-least-once", "Consumer"]), files[1]);
-    assert_eq!(stdout(&["java", "at-least-once"]), files.join("\n"));
+    assert_eq!(stdout(&["java", SCRIPTS, "Consumer"]), files[1]);
+    assert_eq!(stdout(&["java", SCRIPTS]), files.join("\n"));
 }
 
 #[test]

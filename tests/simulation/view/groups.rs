@@ -10,6 +10,9 @@ use super::{
     client, final_scene, offsets, open, open_experiment, reconfigure, records, scene, scenes_at_visible, texts,
 };
 
+/// A script processes a whole poll in one event, which makes one mark.
+const AT_LEAST_ONCE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/oracle/scripts/at-least-once");
+
 #[test]
 fn at_most_once_has_committed_five_and_processed_three_when_it_crashes() {
     let mut session = open("at-most-once");
@@ -30,7 +33,7 @@ fn at_most_once_has_committed_five_and_processed_three_when_it_crashes() {
 
 #[test]
 fn at_least_once_processes_two_records_again_after_the_restart() {
-    let mut session = open("at-least-once");
+    let mut session = open(AT_LEAST_ONCE);
     let end = final_scene(&mut session);
     let offset = &end.groups[0].offsets[0];
     assert_eq!((end.groups[0].state, offset.committed, offset.lag), (GroupState::Empty, Some(3), Some(2)));
@@ -42,7 +45,7 @@ fn at_least_once_processes_two_records_again_after_the_restart() {
 
 #[test]
 fn a_branch_keeps_what_was_processed_before_it_forked() {
-    let mut session = open("at-least-once");
+    let mut session = open(AT_LEAST_ONCE);
     session.seek(session.timeline().unwrap().outages[0].dead_us + 1_000_000).unwrap();
     apply(&mut session, reconfigure("Consumer", "fetch.max.bytes", "99999"));
     let scenes = scenes_at_visible(&mut session, MarkKind::Processed);
