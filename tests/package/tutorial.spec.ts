@@ -8,7 +8,10 @@ import { isWindows } from "../support/platform.mjs";
 import { expect, printedUrl, test } from "./fixtures.ts";
 import { bin, newDirectory, run, tarball } from "./project.ts";
 
-const LABELS = { en: { run: "Run", result: "processes 2 records" }, zh: { run: "运行", result: "共处理 2 条" } };
+const LABELS = {
+  en: { run: "Run", result: "processes 2 records", check: "Check", verdict: "order-0 was never shipped" },
+  zh: { run: "运行", result: "共处理 2 条", check: "检查", verdict: "order-0 一直没有发货" },
+};
 
 const guide = (language: string, name: string): string =>
   readFileSync(join(root, language === "en" ? "docs" : `docs/${language}`, "embed", name), "utf8");
@@ -26,7 +29,11 @@ for (const [language, labels] of Object.entries(LABELS))
     const lesson = join(directory, "public/bad-record.toml");
     let url = "";
     for (const [, kind, code = ""] of tutorial.matchAll(/^```(\w+)\n(.*?)^```$/gms)) {
-      if (kind === "html") writeFileSync(join(directory, "public/index.html"), code);
+      if (kind === "html")
+        writeFileSync(join(directory, `public/${code.includes("ship.toml") ? "ship" : "index"}.html`), code);
+      else if (code.includes("[exercise]")) writeFileSync(join(directory, "public/ship.toml"), code);
+      else if (code.includes("Starter.java"))
+        await expect(run(directory, "sh", "-ec", code)).rejects.toThrow(labels.verdict);
       else if (kind === "toml") appendFileSync(lesson, `\n${code}`);
       else if (!code.startsWith("npx steplog lab"))
         await run(directory, "sh", "-ec", code.replace(/PATH\S+/, `--offline ${tarball}`));
@@ -52,4 +59,8 @@ for (const [language, labels] of Object.entries(LABELS))
     writeFileSync(lesson, readFileSync(lesson, "utf8").replaceAll("Billing", "Shipping"));
     await page.reload();
     await expect(lab.locator(".narration")).toContainText("Shipping");
+
+    await page.goto(new URL("ship.html", url).href);
+    await lab.getByRole("button", { name: labels.check, exact: true }).click();
+    await expect(lab.locator(".verdict.failed")).toContainText(labels.verdict, { timeout: 30_000 });
   });

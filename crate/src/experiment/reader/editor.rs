@@ -39,20 +39,22 @@ pub struct Vocabulary {
     pub functions: Vec<String>,
 }
 
-const TABLES: [(&str, &str); 23] = [
+const ITEM_SOURCES: &str = "values topic table handled acknowledged";
+
+const TABLES: [(&str, &str); 27] = [
     (
         "",
         "title about seed cluster topic client fault fact focus opening links places left_out lesson knob counter bar step \
-         challenge console twin",
+         challenge exercise console twin",
     ),
     ("cluster", "config node features rules_off"),
     ("cluster.node", "id roles config only"),
     ("topic", "name partitions replication_factor assignment config only"),
-    ("client", "name label kind config program java setup classes start_at stop_at only"),
+    ("client", "name label kind config program java setup classes start_at stop_at endless processing tables use only"),
     (
         "fault",
         "kind node at when dying_ms batches bytes start_at start_after start_when boot_ms lasts until between one_way log_dir \
-         client api listener direction nth action for only",
+         client delay api listener direction nth action for only",
     ),
     ("fact", "is expected name text kind source book knobs only"),
     ("fact.book", "value source"),
@@ -70,6 +72,10 @@ const TABLES: [(&str, &str); 23] = [
     ("step.frame", "api direction client node fields"),
     ("step.question", "text answer choices"),
     ("challenge", "task hint explanation goal failed timed solution"),
+    ("exercise", "client task hints faults solution explanation requirement"),
+    ("exercise.requirement", "kind text items in topic group within max min without_faults only"),
+    ("exercise.requirement.items", ITEM_SOURCES),
+    ("exercise.requirement.in", ITEM_SOURCES),
     ("console", "commands files"),
 ];
 
