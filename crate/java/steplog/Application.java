@@ -13,7 +13,9 @@ public final class Handler {
 
     public static void handle(ConsumerRecord<?, ?> it) {
         long nanos = startHandling(it.topic(), it.partition(), it.offset(), bytes(it.key()), bytes(it.value()));
-        Threads.awaitUninterruptibly(() -> false, nanos + Database.RESPONSE_NANOS);
+        Threads.awaitUninterruptibly(() -> false, nanos);
+        System.out.println(it.topic() + "-" + it.partition() + "@" + it.offset() + " " + it.value());
+        Threads.awaitUninterruptibly(() -> false, Database.RESPONSE_NANOS);
     }
     private static byte[] bytes(Object data) {
         return data == null || data instanceof byte[] ? (byte[]) data : data.toString().getBytes(StandardCharsets.UTF_8);

@@ -191,8 +191,11 @@ file-java-no-library = the Java class library has not been loaded
 file-a-hint = a hint
 file-exercise-client = `{ $name }` is not a client with `java`, which an exercise needs as its starter
 file-exercise-no-requirement = an exercise needs at least one [[exercise.requirement]], or every program would pass
-file-exercise-no-items = `{ $key }` needs one of `values`, `topic`, `table`, `handled` or `acknowledged`
+file-exercise-no-items = `{ $key }` needs one of `values`, `topic`, `table`, `handled` or `acknowledged`, as in `{ $key }.values = ["a"]`
 file-exercise-table = no client's `tables` has `{ $name }`
 file-exercise-topic = there is no [[topic]] `{ $name }`
 file-exercise-failover = `failover` needs a first [[topic]] with at least two replicas
+file-exercise-endless = the script of { $name } has `repeat forever`, so the work of an exercise would never be finished
+file-exercise-placeholder = `{ $found }` stands for nothing. Write `{ $known }` for the item that violates the requirement
+file-client-fault-boot = `boot_ms` applies only to a node. A Java program starts at once
 file-client-fault = only `kind = "kill"` applies to a client, and only to one with `java`. A script has the statement `crash`

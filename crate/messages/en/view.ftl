@@ -67,7 +67,7 @@ report-unsupported-mode = { $name } does not support the run mode `{ $mode }`: {
 report-at-line = {" "}at line { $line } of its program (`{ $text }`)
 report-client-failed = client { $client } failed{ $place }: { $reason }
 report-client-unfinished = client { $client } did not finish: it is still{ $place }
-report-java-endless = if client { $client } never ends by itself, give it a `stop_at`
+report-java-endless = if client { $client } never ends by itself, give it a `stop_at`, or `endless = true`
 report-time-limit = the run was cut off at the time limit of { $limit }; if it needs longer, raise the limit, e.g. --time-limit { $longer }s
 report-starts-at-latest = client { $client } gets no record from before its group's first fetch; for those, run `alter_config(group { $group }, share.auto.offset.reset=earliest)` in an admin client
 report-missing-flush = client { $client } still had { $pending } of { $total } sends pending when the run ended, which are neither `ok` nor `failed`; end its program with `flush`
@@ -102,6 +102,9 @@ check-passed = Passed { $count } { $count ->
         [one] run
        *[other] runs
     }: { $kinds }. That is no proof: other faults and timings were not tried.
+check-passed-untried = { $passed } This program has no step for { $faults }.
+check-no-steps = The program does nothing: it never sends, handles, writes or commits a record.
+check-no-handle = A record counts as handled only through the supplied `handle(record)`, which this program does not call.
 check-failed = Failed in run { $number }.
 check-runs-without-faults = 1 without faults
 check-runs-crash = { $count } with a crash
@@ -112,6 +115,7 @@ check-runs-failover = { $count } with a failover
 check-runs-rebalance = { $count } with a rebalance
 check-runs-pairs = { $count } with two faults
 check-no-exercise = { $name } is not an exercise. `steplog list exercise` lists the built-in ones.
+check-exercise-first = expected an exercise and a Java file, as in `steplog grade lose-no-order Billing.java`
 check-no-solution = { $name } has no `solution`
 check-never-idle = The program never finishes its work. After { $seconds } s it still receives, sends or writes, or its group still rebalances.
 check-too-many-events = The program loops without waiting, so its run cannot be finished. Give `poll` a timeout such as 100 ms, or sleep between attempts.

@@ -64,7 +64,7 @@ report-unsupported-mode = { $name } 不支持运行模式 `{ $mode }`：{ $reaso
 report-at-line = 在程序第 { $line } 行（`{ $text }`）
 report-client-failed = 客户端 { $client } { $place }出错：{ $reason }
 report-client-unfinished = 客户端 { $client } 没有结束：仍{ $place }
-report-java-endless = 如果客户端 { $client } 不会自行结束，请为它设置 `stop_at`
+report-java-endless = 如果客户端 { $client } 不会自行结束，请为它设置 `stop_at` 或 `endless = true`
 report-time-limit = 运行达到 { $limit } 的时间上限，已中止；如果需要更长时间，请提高上限，例如 --time-limit { $longer }s
 report-starts-at-latest = 客户端 { $client } 收不到共享组首次拉取之前的消息；要读取它们，请在 admin 客户端中执行 `alter_config(group { $group }, share.auto.offset.reset=earliest)`
 report-missing-flush = 运行结束时，客户端 { $client } 的 { $total } 次发送中还有 { $pending } 次未完成，既不算 `ok` 也不算 `failed`；请在程序末尾加上 `flush`
@@ -96,6 +96,9 @@ idle-share-start = 共享组 `{ $group }` 从已有消息之后开始：这些�
 ## The checker of exercises
 
 check-passed = 通过了 { $count } 次运行：{ $kinds }。这不是正确性证明，其他故障和时序没有尝试。
+check-passed-untried = { $passed }这个程序没有可以注入 { $faults } 的步骤。
+check-no-steps = 程序什么也没做：没有发送、处理、写入或提交任何消息。
+check-no-handle = 只有调用预置的 `handle(record)` 才算处理了消息，而这个程序没有调用它。
 check-failed = 第 { $number } 次运行未通过。
 check-runs-without-faults = 无故障 1 次
 check-runs-crash = 进程崩溃 { $count } 次
@@ -106,6 +109,7 @@ check-runs-failover = 故障转移 { $count } 次
 check-runs-rebalance = 再平衡 { $count } 次
 check-runs-pairs = 两个故障叠加 { $count } 次
 check-no-exercise = { $name } 不是练习。`steplog list exercise` 会列出内置的练习。
+check-exercise-first = 需要一个练习和一个 Java 文件，例如 `steplog grade lose-no-order Billing.java`
 check-no-solution = { $name } 没有 `solution`
 check-never-idle = 程序一直没有完成工作。{ $seconds } 秒之后，它仍在接收、发送或写入，或者消费组仍在再平衡。
 check-too-many-events = 程序不停循环，从不等待，因此无法运行到结束。请给 `poll` 设置超时（例如 100 ms），或者在两次尝试之间休眠。

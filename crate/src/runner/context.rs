@@ -100,6 +100,11 @@ impl<'a> Context<'a> {
         self.processes.kill(self.client, self.out)
     }
 
+    /// Counts a restart if the process was killed. Its program then creates its clients itself.
+    pub fn revive(&mut self) {
+        self.processes.revive(self.client);
+    }
+
     /// Starts them again. The call completes when they have booted.
     pub fn restart(&mut self, overrides: Overrides) -> CallId {
         self.processes[self.client].set_overrides(overrides);

@@ -356,14 +356,23 @@ impl Programs {
 
     /// Whether the experiment declares the client for a Java program, whose `props` have settings from it.
     pub(crate) fn has_declared_config(&self, client: usize) -> bool {
-        let (clients, owner) = (&self.experiment.clients, self.owner_of(client));
-        let producer = self.experiment.java_program(&clients[owner].name).and_then(|java| java.producer.as_ref());
-        (client == owner || producer == Some(&clients[client].name))
-            && !self.experiment.java_config(&clients[owner].name).is_empty()
+        self.is_declared(client) && !self.experiment.java_config(self.program_name(client)).is_empty()
     }
 
-    /// For a client that a Java program has added, the name of that program. Otherwise its own.
+    /// False for a client that a Java program has added.
+    fn is_declared(&self, client: usize) -> bool {
+        let producer = self.experiment.java_program(self.program_name(client)).and_then(|java| java.producer.as_ref());
+        let name = &self.experiment.clients[client].name;
+        name == self.program_name(client) || producer == Some(name)
+    }
+
+    /// The name by which a lesson selects the client: its own, or that of the Java program that has added it.
     pub(crate) fn declared_name(&self, client: usize) -> &String {
+        if self.is_declared(client) { &self.experiment.clients[client].name } else { self.program_name(client) }
+    }
+
+    /// For a client that a Java program starts, the name of that program. Otherwise its own.
+    pub(crate) fn program_name(&self, client: usize) -> &String {
         &self.experiment.clients[if self.is_started_by_program(client) { self.owner_of(client) } else { client }].name
     }
 

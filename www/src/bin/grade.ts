@@ -31,7 +31,7 @@ ${KNOB_HELP}
     const given = [starter && "--starter", solution && "--solution", path ?? (json && "--json")];
     const [one, other] = given.filter((argument) => typeof argument === "string");
     if (one !== undefined && other !== undefined) throw new UsageError((say) => say.conflict(one, other));
-    if (name === undefined || (path === undefined && !starter && !solution))
+    if (name === undefined || name.endsWith(".java") || (path === undefined && !starter && !solution))
       throw new UsageError((say) => say.expectedExerciseAndFile);
     const [knobs, lang] = [knobsOf(values.knob), oneOf("--lang", values.lang, ["en", "zh"])];
     const { compiled } = loadExperiment(name, lang);

@@ -27,8 +27,9 @@ pub(super) enum Runtime {
     Jvm,
 }
 
-const HANDLE: &str = r#"static void handle(ConsumerRecord<?, ?> record) {
-    EFFECTSystem.out.println(record.topic() + "-" + record.partition() + "@" + record.offset() + " " + record.value());
+const HANDLE: &str = "static void handle(ConsumerRecord<?, ?> record) {\n    steplog.app.Handler.handle(record);\n}";
+const JVM_HANDLE: &str = r#"static void handle(ConsumerRecord<?, ?> record) {
+    System.out.println(record.topic() + "-" + record.partition() + "@" + record.offset() + " " + record.value());
 }"#;
 
 /// The native method that the interpreter's `handle` calls.
@@ -92,8 +93,7 @@ pub(super) fn customs(fragment: &Outline<'_>, config: &Config, takes_config: &Ce
         context.members.push(format!("{declaration}\n{}", SHUTDOWN_HOOK.replace("STOP", stop)));
     }
     if fragment.needs("handle") {
-        let effect = if runtime == Runtime::Interpreter { "steplog.app.Handler.handle(record); " } else { "" };
-        context.members.push(HANDLE.replace("EFFECT", effect));
+        context.members.push(if runtime == Runtime::Interpreter { HANDLE } else { JVM_HANDLE }.to_owned());
     }
     if fragment.needs("db") {
         context

@@ -50,7 +50,10 @@ const TABLES: [(&str, &str); 27] = [
     ("cluster", "config node features rules_off"),
     ("cluster.node", "id roles config only"),
     ("topic", "name partitions replication_factor assignment config only"),
-    ("client", "name label kind config program java setup classes start_at stop_at endless processing tables use only"),
+    (
+        "client",
+        "name label kind config program java setup classes start_at stop_at endless restart_after processing tables use only",
+    ),
     (
         "fault",
         "kind node at when dying_ms batches bytes start_at start_after start_when boot_ms lasts until between one_way log_dir \

@@ -2,10 +2,12 @@
 
 use super::scenario::both;
 use super::section::{Section, translations, trimmed};
-use super::source::Read;
+use super::source::{At, Read, Source};
 use crate::experiment::Experiment;
-use crate::experiment::exercise::{Condition, Exercise, ExerciseFault, Items, Requirement};
+use crate::experiment::exercise::{Condition, Exercise, ExerciseFault, ITEM, Items, Requirement};
+use crate::java::CompileError;
 use crate::message::{Message, message};
+use crate::script::syntax::ParseError;
 
 type ReadCondition = fn(&mut Section<'_>, &Experiment) -> Read<Condition>;
 
@@ -40,11 +42,17 @@ pub(super) fn read(mut section: Section<'_>, experiment: &Experiment) -> Read<Ex
     if faults.contains(&ExerciseFault::Failover) && !is_replicated {
         source.report_at(section.byte_of("faults"), message!("file-exercise-failover"));
     }
+    let endless = experiment.programs.iter().find(|program| program.steps.iter().any(|step| step.what.is_endless()));
+    if let Some(program) = endless {
+        source.report(section.error(message!("file-exercise-endless", name = program.client)));
+    }
+    let solution = section.optional("solution", Section::text)?;
+    solution.into_iter().for_each(|solution| check_compiles(source, solution, &client, experiment));
     let exercise = Exercise {
         client,
         task: section.localized("task")?,
         hints: hints.iter().flat_map(|hints| hints.value).map(hint).collect::<Read<_>>()?,
-        solution: section.optional("solution", Section::text)?.map_or("", |text| text.value).to_owned(),
+        solution: solution.map_or("", |text| text.value).to_owned(),
         explanation: section.optional("explanation", Section::localized)?.unwrap_or_else(|| both("")),
         faults,
         requirements: requirements.into_iter().filter_map(|one| source.recover(requirement(one, experiment))).collect(),
@@ -53,14 +61,34 @@ pub(super) fn read(mut section: Section<'_>, experiment: &Experiment) -> Read<Ex
     Ok(exercise)
 }
 
+fn check_compiles(source: Source<'_>, solution: At<&str>, client: &str, experiment: &Experiment) {
+    let errors = experiment.clone().replace_java(client, solution.value).err().unwrap_or_default();
+    for CompileError { line, column, message, .. } in errors {
+        source.report(source.inside(solution, &ParseError { line, column, message }));
+    }
+}
+
+/// A word in braces that is not [`ITEM`].
+fn unknown_placeholder(text: &str) -> Option<&str> {
+    let mut braced =
+        text.match_indices('{').filter_map(|(start, _)| Some(&text[start..=start + text[start..].find('}')?]));
+    braced.find(|it| *it != ITEM && it.len() > 2 && it[1..it.len() - 1].chars().all(char::is_alphabetic))
+}
+
 fn requirement(mut section: Section<'_>, experiment: &Experiment) -> Read<Requirement> {
     let condition = section.word("kind", &KINDS)?(&mut section, experiment)?;
     let (text, without_faults) = (section.localized("text")?, section.truth("without_faults", false)?);
+    if let Some(found) = unknown_placeholder(&text.en).or_else(|| unknown_placeholder(&text.zh)) {
+        section.source.report_at(section.byte_of("text"), message!("file-exercise-placeholder", found, known = ITEM));
+    }
     section.finish();
     Ok(Requirement { condition, text, without_faults })
 }
 
 fn items(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) -> Read<Items> {
+    if section.value(key).is_some_and(|value| value.get_ref().as_table().is_none()) {
+        return Err(section.source.error_at(section.byte_of(key), message!("file-exercise-no-items", key)));
+    }
     let mut section = section.section(key, &format!("`{key}`"))?;
     let tables = experiment.programs.iter().flat_map(|program| &program.tables).map(String::as_str);
     let items = Items {

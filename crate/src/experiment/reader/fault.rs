@@ -107,7 +107,11 @@ impl<'a> Reader<'a> {
         }
         let (begins, delay) =
             (self.when(section, None, names)?, section.duration("delay", Some(Duration::ZERO))?.value);
-        let restart = self.restart(section, &begins, &StopMode::Shutdown, names)?.map(|restart| restart.when);
+        if section.has("boot_ms") {
+            return Err(self.source.error_at(section.byte_of("boot_ms"), message!("file-client-fault-boot")));
+        }
+        let killed = if let When::At(at) = begins { &When::At(at + delay) } else { &begins };
+        let restart = self.restart(section, killed, &StopMode::Shutdown, names)?.map(|restart| restart.when);
         Ok((begins, FaultKind::KillClient { client: client.value.to_owned(), delay, restart }))
     }
 

@@ -11,7 +11,8 @@ use crate::script::QueryKind;
 use crate::script::program::{HANDLED, JavaProgram, Program};
 use crate::script::syntax::ParseError;
 
-const DEPENDENT_KEYS: [&str; 8] = ["setup", "classes", "start_at", "stop_at", "endless", "processing", "tables", "use"];
+const DEPENDENT_KEYS: [&str; 9] =
+    ["setup", "classes", "start_at", "stop_at", "endless", "restart_after", "processing", "tables", "use"];
 
 /// `None` if the client has no `java`. `client` is absent if its name or kind is invalid.
 pub(super) fn read<'a>(source: Source<'a>, section: &mut Section<'a>, client: Option<&Client>) -> Option<Program> {
@@ -25,9 +26,12 @@ pub(super) fn read<'a>(source: Source<'a>, section: &mut Section<'a>, client: Op
     let mut instant = |key| section.given(key, |section, key| section.duration(key, None)).map(|at| at.value);
     let (start_at, stop_at) = (instant("start_at").unwrap_or(Duration::ZERO), instant("stop_at"));
     let is_endless = section.given("endless", |section, key| section.truth(key, false)).unwrap_or_default();
+    let restart_after = section.given("restart_after", Section::one_or_more_durations).unwrap_or_default();
     let processing = section.given("processing", Section::one_or_more_durations).unwrap_or_default();
     let tables = section.given("tables", Section::one_or_more_texts).unwrap_or_default();
     let producer = section.given("use", Section::text).map(|name| name.value.to_owned());
+    // A knob switches it off with the empty name.
+    let producer = producer.filter(|name| !name.is_empty());
     if !section.has("java") {
         for key in DEPENDENT_KEYS.into_iter().filter(|key| section.has(key)) {
             source.report_at(section.byte_of(key), message!("file-needs-java", key));
@@ -65,7 +69,8 @@ pub(super) fn read<'a>(source: Source<'a>, section: &mut Section<'a>, client: Op
     }
     Some(Program {
         kept,
-        ..JavaProgram { files, start_at, stop_at, is_endless, processing, producer, tables }.into_program(&client.name)
+        ..JavaProgram { files, start_at, stop_at, is_endless, restart_after, processing, producer, tables }
+            .into_program(&client.name)
     })
 }
 

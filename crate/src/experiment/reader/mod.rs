@@ -127,10 +127,10 @@ fn read_with<T>(
     }
 }
 
-/// Removes a byte order mark and turns CRLF into LF, so that a file compiles the same however it was saved.
+/// Removes a byte order mark and turns CRLF and CR into LF, so that a file compiles the same however it was saved.
 pub(crate) fn normalize(text: &str) -> Cow<'_, str> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    if text.contains('\r') { text.replace("\r\n", "\n").into() } else { text.into() }
+    if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n").into() } else { text.into() }
 }
 
 /// Adds what may have caused an error in any line, and is hard to see.

@@ -201,7 +201,8 @@ impl<'a> Reader<'a> {
             let client =
                 client.map(|(name, kind)| Client { name: name.into(), kind, config: without_positions(&config) });
             clients.java.extend(java::read(self.source, &mut section, client.as_ref()));
-            clients.used.extend(section.optional("use", Section::text).ok().flatten());
+            let used = section.optional("use", Section::text).ok().flatten();
+            clients.used.extend(used.filter(|name| !name.value.is_empty()));
             if let Some(client) = client {
                 clients.valid.push(client);
                 settings.clients.push(At { value: config, byte: section.byte });

@@ -194,7 +194,7 @@ impl Writer {
 
     fn java(
         &mut self,
-        JavaProgram { files, start_at, stop_at, is_endless, processing, producer, tables }: &JavaProgram,
+        JavaProgram { files, start_at, stop_at, is_endless, restart_after, processing, producer, tables }: &JavaProgram,
     ) {
         let Some((own, classes)) = files.split_first() else { return };
         if *start_at > Duration::ZERO {
@@ -205,8 +205,10 @@ impl Writer {
         if *is_endless {
             self.value("endless", true);
         }
-        if !processing.is_empty() {
-            self.value("processing", list(processing.iter().map(|time| string(&duration(*time)))));
+        for (key, times) in [("restart_after", restart_after), ("processing", processing)] {
+            if !times.is_empty() {
+                self.value(key, list(times.iter().map(|time| string(&duration(*time)))));
+            }
         }
         if !tables.is_empty() {
             self.value("tables", list(tables.iter().map(|table| string(table))));

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use super::knobs::Knobs;
 use super::{Outcome, print_output};
-use crate::message::{Argument, Language};
+use crate::message::{Argument, Language, message};
 use crate::native::experiment::File;
 use crate::view::checker::grade::Grade;
 
@@ -32,6 +32,9 @@ pub struct Arguments {
 }
 
 pub fn execute(Arguments { exercise, file, knobs, json, solution, lang, .. }: Arguments) -> Result<(), Outcome> {
+    if exercise.ends_with(".java") {
+        return Err(Outcome::Wrong(message!("check-exercise-first").text(lang)));
+    }
     let variant = knobs.variant_of(&exercise, lang).map_err(|error| Outcome::Wrong(error.text(lang)))?;
     let grade = Grade { variant: &variant, json, language: lang };
     let Some(path) = file else { return print_output(grade.listing(solution)) };

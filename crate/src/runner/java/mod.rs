@@ -68,6 +68,8 @@ pub(crate) struct Java {
     /// The reader has added it. It is no part of the experiment's result.
     is_added: bool,
     state: State,
+    /// How often it has exited with an error.
+    errors: usize,
     /// Of its last start.
     output: Output,
     /// How many sends have succeeded since its last start.
@@ -107,6 +109,7 @@ impl Java {
             code: code.map_err(|errors| Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n")),
             is_added,
             state: State::New,
+            errors: 0,
             output: Output::default(),
             sent: 0,
         }
@@ -163,6 +166,7 @@ impl Java {
             _ if cx.now < begun + self.source.start_at => self.state = State::StartsAt(begun + self.source.start_at),
             Err(why) => self.end(Ending::Stopped { why: why.clone(), at: None }, cx),
             Ok(code) => {
+                cx.revive();
                 let mut seeds = Rng::new(self.setup.seed).fork(&format!("java {} {}", cx.client().name, cx.now.0));
                 let measured = (!self.is_added && !self.setup.is_command).then(Default::default);
                 self.state = State::Running(Box::new(Jvm {
@@ -180,9 +184,21 @@ impl Java {
     fn end(&mut self, ending: Ending, cx: &mut Context<'_>) {
         cx.kill();
         self.note_stop(None, cx);
+        let is_supervised = matches!(ending, Ending::Exited { .. }) && !self.source.restart_after.is_empty();
         self.state = State::Ended(ending);
-        match self.failure().filter(|_| !self.is_added) {
-            Some(failure) => cx.fail(failure),
+        match self.failure() {
+            Some(_) if is_supervised => self.restart_later(cx),
+            Some(failure) if !self.is_added => cx.fail(failure),
+            _ => cx.exit(),
+        }
+    }
+
+    fn restart_later(&mut self, cx: &mut Context<'_>) {
+        let stop = cx.recorder.begun().zip(self.source.stop_at).map(|(begun, stop_at)| begun + stop_at);
+        let start = self.source.restart_after.get(self.errors).map(|pause| cx.now + *pause);
+        self.errors += 1;
+        match start.filter(|start| stop.is_none_or(|stop| *start < stop)) {
+            Some(start) => self.state = State::StartsAt(start),
             None => cx.exit(),
         }
     }

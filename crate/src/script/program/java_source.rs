@@ -17,6 +17,8 @@ pub struct JavaProgram {
     pub(crate) stop_at: Option<Duration>,
     /// The run does not wait for it to end.
     pub(crate) is_endless: bool,
+    /// How long after its first, second… exit with an error it starts again. With any, such an exit does not fail the run.
+    pub(crate) restart_after: Vec<Duration>,
     /// How long the supplied `handle` takes. The times repeat by offset.
     pub(crate) processing: Vec<Duration>,
     /// A declared producer without a program, which stands for the first one that it creates.
@@ -33,6 +35,7 @@ impl JavaProgram {
             start_at: Duration::ZERO,
             stop_at: None,
             is_endless: false,
+            restart_after: Vec::new(),
             processing: Vec::new(),
             producer: None,
             tables: Vec::new(),

@@ -109,10 +109,10 @@ impl Checker {
                 Status::Failed(problem) => {
                     self.runs.add(&self.trial.points);
                     let failure = Failure::of(&self.trial, &problem, &self.experiment)?;
-                    return Ok(Some(Verdict::new(&self.runs, Some(failure))));
+                    return Ok(Some(Verdict::failed(&self.runs, failure)));
                 }
                 Status::Passed if self.start_next_run() => {}
-                Status::Passed => return Ok(Some(Verdict::new(&self.runs, None))),
+                Status::Passed => return Ok(Some(Verdict::passed(&self.runs, &self.exercise.faults))),
             }
         }
         Ok(None)

@@ -41,6 +41,8 @@ pub(super) enum Status {
 
 pub(super) enum Problem {
     Unmet(Unmet),
+    /// It meets the requirements without a single step, so they test nothing.
+    NoSteps,
     /// It meets the requirements, but does not become idle.
     NeverIdle,
     /// It polls or retries without waiting, so the run cannot be finished. With what it has not met so far.
@@ -112,6 +114,13 @@ impl Trial {
 
     pub fn now(&self) -> Instant {
         self.reached.max(self.lab.now())
+    }
+
+    /// Whether the starter calls the supplied `handle`, and the program under test does not.
+    pub fn ignores_handle(&self) -> bool {
+        let program = self.lab.experiment().program_of(&self.exercise.client);
+        let java = self.trace.owners().next().and_then(|owner| self.lab.programs().java(owner));
+        program.is_some_and(|program| !program.kept.is_empty()) && java.is_some_and(|java| !java.handles_records())
     }
 
     pub fn with_faults(&self, points: Vec<Point>) -> Trial {
@@ -268,6 +277,13 @@ impl Trial {
             return Status::Running;
         }
         match self.unmet() {
+            None if is_idle && self.trace.steps.is_empty() => {
+                if is_over {
+                    Status::Failed(Problem::NoSteps)
+                } else {
+                    Status::Running
+                }
+            }
             None if is_idle && self.begun_points == self.points.len() => Status::Passed,
             _ if !is_over => Status::Running,
             unmet => Status::Failed(unmet.map_or(Problem::NeverIdle, Problem::Unmet)),

@@ -91,12 +91,19 @@ impl RunCounts {
 }
 
 impl Verdict {
-    pub(super) fn new(runs: &RunCounts, failure: Option<Failure>) -> Verdict {
-        let summary = match failure {
-            Some(_) => message!("check-failed", number = runs.total()),
-            None => message!("check-passed", count = runs.total(), kinds = runs.kinds()),
+    pub(super) fn failed(runs: &RunCounts, failure: Failure) -> Verdict {
+        Verdict { summary: message!("check-failed", number = runs.total()), runs: runs.clone(), failure: Some(failure) }
+    }
+
+    pub(super) fn passed(runs: &RunCounts, declared: &[ExerciseFault]) -> Verdict {
+        let passed = message!("check-passed", count = runs.total(), kinds = runs.kinds());
+        let untried = declared.iter().filter(|fault| runs.single.iter().all(|(tried, _)| tried != *fault));
+        let untried: Vec<_> = untried.map(|fault| Message::verbatim(format!("`{}`", fault.name()))).collect();
+        let summary = match untried.is_empty() {
+            true => passed,
+            false => message!("check-passed-untried", passed, faults = Message::list(untried)),
         };
-        Verdict { summary, runs: runs.clone(), failure }
+        Verdict { summary, runs: runs.clone(), failure: None }
     }
 }
 
@@ -112,7 +119,10 @@ impl Failure {
             None => steps.iter().rfind(|step| step.line.is_some() && step.concerns(item)),
         };
         let mut causes: Vec<_> = trial.points.iter().map(|point| cause(point, item)).collect();
-        causes.extend(causes.is_empty().then(|| message!("check-no-fault")));
+        if causes.is_empty() {
+            let is_ignored = matches!(problem, Problem::Unmet(_)) && trial.ignores_handle();
+            causes.push(if is_ignored { message!("check-no-handle") } else { message!("check-no-fault") });
+        }
         let begun = trial.lab.begun().unwrap_or_default();
         let at = trial
             .before_fault
@@ -144,6 +154,7 @@ fn describe(problem: &Problem) -> Message {
     };
     match problem {
         Problem::Unmet(unmet) => describe_unmet(unmet),
+        Problem::NoSteps => message!("check-no-steps"),
         Problem::NeverIdle => message!("check-never-idle", seconds = DURATION_MAX.as_ms() / 1000),
         Problem::TooManyEvents(None) => message!("check-too-many-events"),
         Problem::TooManyEvents(Some(unmet)) => message!("check-unmet-and-spinning", unmet = describe_unmet(unmet)),

@@ -173,7 +173,7 @@ fn client_controls(lab: &Lab, index: usize, client: &Client) -> Option<ClientCon
         stream_interval_us: interval.map(|interval| interval.0),
         acknowledgement: lab.acknowledgement_of(&client.name),
         processing_ms: programs.processing_time(index).map(|time| time.as_ms()),
-        java_program: programs.is_started_by_program(index).then(|| programs.declared_name(index).clone()),
+        java_program: programs.is_started_by_program(index).then(|| programs.program_name(index).clone()),
         topics: lab.experiment().program_of(&client.name).map(|program| program.topics()).unwrap_or_default(),
         config: lab.config_of(client).into_iter().collect(),
     })

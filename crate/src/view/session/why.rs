@@ -78,7 +78,7 @@ fn java_line(run: &Run, event: u64) -> Option<(String, u32)> {
         return None;
     };
     let programs = run.frontier().programs();
-    programs.java(program as usize).map(|_| (programs.declared_name(program as usize).clone(), line + 1))
+    programs.java(program as usize).map(|_| (programs.program_name(program as usize).clone(), line + 1))
 }
 
 fn step(run: &Run, Link { event, at, lane, what, frame }: Link) -> WhyStep {
