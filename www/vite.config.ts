@@ -58,6 +58,7 @@ export default defineConfig({
   appType: "mpa",
   define: {
     EXPERIMENTS: JSON.stringify(names),
+    EXERCISES: JSON.stringify(catalog.experiments.flatMap(({ name, isExercise }) => (isExercise ? name : []))),
     // Written by scripts/storyboards.ts.
     STORYBOARDS: readFileSync(inWww("public/storyboards/index.json"), "utf8"),
     ENGINE_BYTES: statSync(inWww("pkg/steplog_bg.wasm")).size,

@@ -72,6 +72,12 @@ test("a mistake in the groups is reported with its group", () => {
   assert.throws(() => readCurriculum('[[group]]\ntitel = "A"', []), /Unrecognized key: "titel"\s+→ at group\[0\]/);
 });
 
+test("an exercise follows a listed lesson, and exists", () => {
+  const read = (row: string) => () => readCurriculum(`[exercises]\n${row}${group('"small"', "a")}`, entries(small));
+  assert.throws(read('smal = "small"'), /no group has the lesson `smal`/);
+  assert.throws(read('small = "absent"'), /there is no exercise `absent`/);
+});
+
 test("the narration has each sentence once, for every knob value, without placeholders or markup", () => {
   const source = `
     [[step]]

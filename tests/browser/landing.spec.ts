@@ -23,13 +23,19 @@ test("a lesson plays by itself above the lessons in learning order", async ({ pa
   expect(page.url()).toBe(landing);
 
   const lessons = catalog.groups.flatMap((group) => group.lessons);
-  const others = catalog.experiments.filter(({ name, twinOf }) => !twinOf && !lessons.includes(name));
+  const others = catalog.experiments.filter(
+    ({ name, twinOf, isExercise }) => !twinOf && !isExercise && !lessons.includes(name),
+  );
   const challenges = others.filter(({ name }) => name.startsWith("challenge-"));
   await expect(page.locator(".route .title")).toHaveText(catalog.route.map((name) => titleOf(catalog, name)));
   await expect(page.locator(".topic h3")).toHaveText(catalog.groups.map(({ title }) => title.en));
   await expect(page.locator(".topic .question")).toHaveText(catalog.groups.map(({ question }) => question.en));
   await expect(page.locator(".topic figure:has(.card i)")).toHaveCount(catalog.groups.length);
   await expect(page.locator(".topic .title")).toHaveText(lessons.map((name) => titleOf(catalog, name)));
+  const exercises = Object.values(catalog.exercises).map((name) => titleOf(catalog, name).replace("Exercise: ", ""));
+  expect(exercises).toHaveLength(catalog.experiments.filter(({ isExercise }) => isExercise).length);
+  await expect(page.locator(".tasks h2")).toHaveText(["Exercises", "Challenges"]);
+  await expect(page.locator(".exercises b")).toHaveText(exercises);
   await expect(page.locator(".challenges small")).toHaveText(challenges.map(({ about }) => about.en));
   const folded = page.locator("details.more code");
   await expect(folded).toHaveText(others.filter((entry) => !challenges.includes(entry)).map(({ name }) => name));
@@ -78,6 +84,24 @@ test("a lesson links to the next one, and a full-size run to its lesson", async 
   await page.goto(`${landing}?experiment=${fullSize?.name}`);
   await page.getByRole("link", { name: "The lesson for this experiment" }).click();
   await expect(page.locator("step-lab")).toHaveAttribute("experiment", fullSize?.lesson ?? "");
+});
+
+test("a lesson links to its exercise, which is marked once it passes", async ({ page, landing }) => {
+  await page.goto(`${landing}?experiment=at-most-once`);
+  await page.getByRole("link", { name: "Write the code" }).click();
+  await expect(page.locator(".opened.playground step-lab")).toHaveAttribute("experiment", "lose-no-order");
+  await expect(page.getByRole("link", { name: "The lesson for this" })).toHaveAttribute("href", /=at-most-once$/);
+  await expect(page.getByRole("link", { name: "Next exercise" })).toHaveAttribute("href", /=bill-once$/);
+  const solved = page.locator(".exercises a:has(.finished) b");
+  await button(page, "Check").click();
+  await expect(page.locator("step-lab")).toContainText("was never billed");
+  await expect(solved).toHaveCount(0);
+  await page.locator(".cm-content").fill(`while (running) {
+    consumer.poll(Duration.ofMillis(200)).forEach(record -> handle(record));
+    consumer.commitSync();
+  }`);
+  await button(page, "Check").click();
+  await expect(solved).toHaveText(["Lose no order"], { timeout: 20_000 });
 });
 
 test("switching language and reloading keep the experiment, step and knobs", async ({ page, landing }) => {

@@ -37,6 +37,7 @@ test("a lesson is finished at its last step, on the landing page or in the book"
 for (const [lesson, label, next] of [
   ["consumer-groups", "Next lesson", "at-least-once"],
   ["starting-offset", "Take the challenge", "challenge-4-replay"],
+  ["at-most-once", "Do the exercise", "lose-no-order"],
 ] as const)
   test(`${lesson} leads to ${next} once its knob has been tried`, async ({ page }) => {
     await page.emulateMedia({ reducedMotion: "reduce" });

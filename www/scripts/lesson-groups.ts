@@ -32,11 +32,12 @@ const picture = z.strictObject({
 const file = z.strictObject({
   route: z.array(z.string()).default([]),
   challenges: z.record(z.string(), z.string()).default({}),
+  exercises: z.record(z.string(), z.string()).default({}),
   group: z.array(z.strictObject({ title: bilingual, question: bilingual, picture, lessons: z.array(z.string()) })),
 });
 
 export function readCurriculum(text: string, experiments: Entry[]): Curriculum {
-  const { route, challenges, group: groups } = parseToml(text, file);
+  const { route, challenges, exercises, group: groups } = parseToml(text, file);
   const known = experiments.map(({ name }) => name);
   const listed = new Set<string>();
   for (const { title, lessons } of groups)
@@ -50,9 +51,10 @@ export function readCurriculum(text: string, experiments: Entry[]): Curriculum {
         listed.add(name);
       }
     });
-  for (const name of [...route, ...Object.keys(challenges)])
+  for (const name of [...route, ...Object.keys({ ...challenges, ...exercises })])
     if (!listed.has(name)) throw new Error(`no group has the lesson \`${name}\`${didYouMean(name, [...listed])}`);
-  for (const name of Object.values(challenges))
-    if (!known.includes(name)) throw new Error(`there is no challenge \`${name}\`${didYouMean(name, known)}`);
-  return { route, groups, challenges };
+  for (const [kind, byLesson] of Object.entries({ challenge: challenges, exercise: exercises }))
+    for (const name of Object.values(byLesson))
+      if (!known.includes(name)) throw new Error(`there is no ${kind} \`${name}\`${didYouMean(name, known)}`);
+  return { route, groups, challenges, exercises };
 }

@@ -1,5 +1,5 @@
-// The sentences of a lesson's steps for every knob value, or a challenge's task, as plain text. They are read from the
-// experiment's file, not from a run.
+// The sentences of a lesson's steps for every knob value, or the task of a challenge or exercise, as plain text. They are
+// read from the experiment's file, not from a run.
 import { parse } from "smol-toml";
 
 import { renderMarkup } from "../src/markup.js";
@@ -20,12 +20,17 @@ function plain(text: string): string {
 }
 
 export function narration(source: string): Record<Language, string[]> {
-  const { step, challenge } = parse(source, { integersAsBigInt: "asNeeded" }) as {
+  const { step, challenge, exercise } = parse(source, { integersAsBigInt: "asNeeded" }) as {
     step?: { text?: unknown; question?: { text?: unknown } }[];
     challenge?: { task?: unknown };
+    exercise?: { task?: unknown };
   };
-  // A challenge's hint and explanation would give its solution away.
-  const parts = [...(step ?? []).flatMap(({ text, question }) => [text, question?.text]), challenge?.task];
+  // Hints and explanations would give the solution away.
+  const parts = [
+    ...(step ?? []).flatMap(({ text, question }) => [text, question?.text]),
+    challenge?.task,
+    exercise?.task,
+  ];
   const sentences = (language: Language): string[] => [...new Set(texts(parts, language).map(plain))];
   return { en: sentences("en"), zh: sentences("zh") };
 }

@@ -92,7 +92,11 @@ class Book {
       page = await replaceElements(page, "step-fact", (attributes) => this.#fact(attributes, language));
       let labs = 0;
       page = await replaceElements(page, "step-lab", async (attributes, children, startTag) => {
-        const filled = await this.#lab(attributes, children, { language, top, isFirst: labs++ === 0 });
+        const filled = await this.#lab(attributes, children, {
+          language,
+          top,
+          isFirst: !("hidden" in attributes) && labs++ === 0,
+        });
         return `${startTag}${filled}</step-lab>`;
       });
     } catch (error) {
@@ -103,7 +107,7 @@ class Book {
         `<link rel="preload" as="style" href="${top}/${STYLESHEET}">`,
         ...this.#chunks.map((chunk) => `<link rel="modulepreload" href="${top}/${chunk}">`),
       ];
-      const first = /<step-lab [^>]*experiment="([^"]+)"/.exec(page);
+      const first = /<step-lab (?!hidden)[^>]*experiment="([^"]+)"/.exec(page);
       const storyboards = `storyboards/${first?.[1]}.bin`;
       const isInView = first && first.index - page.indexOf("<main") < FIRST_SCREEN_CHARACTERS;
       if (isInView && existsSync(join(this.#site, storyboards)))

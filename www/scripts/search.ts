@@ -7,6 +7,7 @@ import { didYouMean } from "../src/bin/command.js";
 import type { Language } from "../src/messages/language.js";
 import type { BookSections } from "../src/site/book-files.js";
 import type { Catalog } from "../src/site/catalog.js";
+import { isChallenge } from "../src/site/location.js";
 import type { SearchDocument, SearchIndex } from "../src/site/search.js";
 import { plainText } from "./book/html.js";
 import { sectionsOf } from "./book/sections.js";
@@ -65,6 +66,9 @@ export async function indexBook(site: string): Promise<void> {
   const { keywords, ...words } = readWords();
   const read = (path: string): string => readFileSync(join(site, path), "utf8");
   const homes = JSON.parse(read("book/sections.json")) as BookSections;
+  const tasks = (JSON.parse(read("experiments/index.json")) as Catalog).experiments
+    .filter(({ name, isExercise }) => isExercise || isChallenge(name))
+    .map(({ name }) => name);
   for (const language of ["en", "zh"] as const) {
     const experiments = (JSON.parse(read(`experiments/search-${language}.json`)) as SearchIndex).documents;
     // The list of experiments has only their titles.
@@ -73,7 +77,7 @@ export async function indexBook(site: string): Promise<void> {
       sectionsOf(page, read(`book/${language}/${page}`)).map(({ url, title, chapter, html }): SearchDocument => {
         const explained = experiments.filter(({ id }) => homes[language][id]?.url === url);
         const lessons = explained.filter(({ weight }) => weight === WEIGHT.explanation);
-        const isChallenge = explained.length > 0 && explained.every(({ id }) => id.startsWith("challenge-"));
+        const hasOnlyTasks = explained.length > 0 && explained.every(({ id }) => tasks.includes(id));
         return {
           id: url,
           title,
@@ -84,7 +88,7 @@ export async function indexBook(site: string): Promise<void> {
             ...lessons.flatMap(({ title, keywords }) => [title, ...keywords]),
           ],
           text: [prose(html), ...lessons.map(({ text }) => text)].join(" "),
-          weight: REFERENCES.includes(page) || isChallenge ? WEIGHT.other : WEIGHT.explanation,
+          weight: REFERENCES.includes(page) || hasOnlyTasks ? WEIGHT.other : WEIGHT.explanation,
         };
       }),
     );
@@ -113,6 +117,11 @@ export function manualIndex(pages: { url: string; title: string; html: string }[
   return { ignored, synonyms, documents };
 }
 
-/** Without the labs, whose pictures have every label of the player, and the notes below them. */
+/** Without the labs, whose pictures have every label of the player, the notes below them, and hidden code. */
 const prose = (html: string): string =>
-  plainText(html.replace(/<step-lab\b.*?<\/step-lab>|<p class="(lesson-link|on-paper)">.*?<\/p>/gs, " "));
+  plainText(
+    html.replace(
+      /<step-lab\b.*?<\/step-lab>|<p class="(lesson-link|on-paper)">.*?<\/p>|<div data-step-setup.*?<\/div>/gs,
+      " ",
+    ),
+  );

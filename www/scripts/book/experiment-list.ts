@@ -2,7 +2,7 @@
 import type { CompiledExperiment } from "../../pkg/steplog.js";
 import { escape } from "../../src/escape-html.js";
 import { catalogMessages } from "../../src/messages/catalog.js";
-import { learningOrder } from "../../src/site/curriculum.js";
+import { exercisesOf, learningOrder } from "../../src/site/curriculum.js";
 import type { Language } from "../../src/messages/language.js";
 import { type Experiments, findExperiment } from "../experiments.js";
 
@@ -17,26 +17,31 @@ interface Page {
   text: string;
 }
 
-/** The names of the lessons in learning order, and then of all other experiments. */
+export const listedExercises = (experiments: Experiments): string[] =>
+  exercisesOf(experiments, [...experiments.compiled.values()]).map(({ name }) => name);
+
+/** The names of the lessons in learning order, of the exercises, and then of all other experiments. */
 export function listedExperiments(experiments: Experiments): string[] {
-  return [...new Set([...learningOrder(experiments), ...experiments.compiled.keys()])];
+  return [...new Set([...learningOrder(experiments), ...listedExercises(experiments), ...experiments.compiled.keys()])];
 }
 
-/** The route and the groups of lessons, numbered in learning order as on the landing page, then all other experiments. */
+/** The route and the groups of lessons, numbered as on the landing page, then the exercises and all other experiments. */
 export function experimentList(experiments: Experiments, language: Language): { text: string; pages: Page[] } {
   const { route, groups } = experiments;
   const lessons = learningOrder(experiments);
-  const others = listedExperiments(experiments).slice(lessons.length);
+  const exercises = listedExercises(experiments);
+  const others = listedExperiments(experiments).filter((name) => !lessons.includes(name) && !exercises.includes(name));
   const sections = [
     { title: { en: catalogMessages.en.route, zh: catalogMessages.zh.route }, lessons: route },
     ...groups.map((group) => ({ ...group, lessons: group.lessons.filter((name) => !route.includes(name)) })),
+    { title: { en: catalogMessages.en.exercises, zh: catalogMessages.zh.exercises }, lessons: exercises },
     { title: { en: "More experiments", zh: "更多实验" }, lessons: others },
   ];
-  const pages = [...lessons, ...others].map((name) => page(findExperiment(experiments, name), language));
+  const pages = listedExperiments(experiments).map((name) => page(findExperiment(experiments, name), language));
   const item = (name: string): string => {
     const marker = lessons.includes(name) ? `${lessons.indexOf(name) + 1}.` : "-";
     const title = escape(findExperiment(experiments, name).title[language]);
-    const link = `<a href="experiments/${name}.html"${lessons.includes(name) ? ` data-lesson="${name}"` : ""}>${title}</a>`;
+    const link = `<a href="experiments/${name}.html"${others.includes(name) ? "" : ` data-lesson="${name}"`}>${title}</a>`;
     return `${marker} ${link} · \`${name}\`\n`;
   };
   const text = sections.map(
@@ -45,13 +50,18 @@ export function experimentList(experiments: Experiments, language: Language): { 
   return { text: text.join(""), pages };
 }
 
-function page({ name, title, about, runModes, leftOut }: CompiledExperiment, language: Language): Page {
-  const commands = Object.entries(OPTIONS).filter(([mode]) => runModes.includes(mode));
+function page({ name, title, about, runModes, leftOut, isExercise }: CompiledExperiment, language: Language): Page {
+  const runs = Object.entries(OPTIONS).filter(([mode]) => runModes.includes(mode));
+  const commands = isExercise
+    ? [`steplog grade ${name} Solution.java`]
+    : runs.map(([, option]) => `steplog run ${name}${option}`);
   const blocks = [
     `# ${escape(title[language])}`,
     // prerender.ts adds the picture, and the text for readers without script.
-    runModes.includes("page") ? `<step-lab experiment="${name}">\n</step-lab>` : about[language].trim(),
-    ["```text", ...commands.map(([, option]) => `steplog run ${name}${option}`), "```"].join("\n"),
+    runModes.includes("page")
+      ? `<step-lab ${isExercise ? 'mode="playground" ' : ""}experiment="${name}">\n</step-lab>`
+      : about[language].trim(),
+    ["```text", ...commands, "```"].join("\n"),
     ...leftOut.map(([mode, reason]) => `\`${mode}\`: ${reason[language]}`),
   ];
   return { title: title[language], path: `experiments/${name}.md`, text: `${blocks.join("\n\n")}\n` };

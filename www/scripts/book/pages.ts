@@ -12,7 +12,7 @@ import { linkToManual } from "../manual/urls.js";
 import { narration } from "../narration.js";
 import { highlightBlocks } from "./code-blocks.js";
 import type { Link, Part } from "./contents.js";
-import { listedExperiments } from "./experiment-list.js";
+import { listedExercises, listedExperiments } from "./experiment-list.js";
 import { groupLabs } from "./lab-sections.js";
 import type { Page } from "./layout.js";
 import { labelProseTables } from "./prose-tables.js";
@@ -70,16 +70,20 @@ function experimentPage(name: string, text: string, section: BookSection | undef
     title: findExperiment(experiments, name).title[language],
   });
   const place = section && [...new Set([section.chapter, section.title])].join(" › ");
+  const exercises = listedExercises(experiments);
   const links = [
+    exercises.includes(name) ? onPaper(name, sources) : "",
     place ? captioned(catalogMessages[language].readInBook, `../${section.url}`, place) : "",
     lessonLink(name, "../../../", sources),
   ];
-  const siblings = experiments.groups.find(({ lessons }) => lessons.includes(name))?.lessons ?? [name];
+  const siblings = [...experiments.groups.map(({ lessons }) => lessons), exercises].find((names) =>
+    names.includes(name),
+  ) ?? [name];
   const html = text.replace("<pre>", () => `${links.join("")}<pre>`);
   return { ...linkTo(name), html, expanded: EXPERIMENT_LIST, children: siblings.map(linkTo) };
 }
 
-/** What a printed chapter has in place of a playground: its title and summary, and a challenge's task. */
+/** What a page has in place of a playground, in print or without script: its title, its summary and its task. */
 function onPaper(name: string, { experiments, language }: Sources): string {
   const { title, about } = findExperiment(experiments, name);
   const text = [about[language], ...narration(experiments.sources.get(name) ?? "")[language]].join(" ");

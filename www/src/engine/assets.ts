@@ -18,9 +18,11 @@ interface SiteFiles {
 
 /** Defined in vite.config.ts. */
 declare const EXPERIMENTS: string[];
+declare const EXERCISES: string[];
 declare const VERSION_1_EXPERIMENTS: string[];
 
 export const experimentNames: readonly string[] = EXPERIMENTS;
+export const exerciseNames: readonly string[] = EXERCISES;
 
 /**
  * A copy of the script that loads later may set `steplogFiles` to the files of another version. A bundler may also

@@ -9,6 +9,8 @@ export interface Curriculum {
   groups: Group[];
   /** By lesson: the challenge that follows it. */
   challenges: Partial<Record<string, string>>;
+  /** By lesson: the exercise that follows it. */
+  exercises: Partial<Record<string, string>>;
 }
 
 /** One topic of the lessons. */
@@ -21,4 +23,14 @@ export interface Group {
 
 export function learningOrder({ route, groups }: Curriculum): string[] {
   return [...new Set([...route, ...groups.flatMap(({ lessons }) => lessons)])];
+}
+
+/** The exercises among `experiments`, in the curriculum's order. Those that follow no lesson are last. */
+export function exercisesOf<Experiment extends { name: string; isExercise: boolean }>(
+  { exercises }: Curriculum,
+  experiments: Experiment[],
+): Experiment[] {
+  const all = experiments.filter(({ isExercise }) => isExercise);
+  const listed = Object.values(exercises).flatMap((name) => all.filter((exercise) => exercise.name === name));
+  return [...new Set([...listed, ...all])];
 }

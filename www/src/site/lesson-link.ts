@@ -17,8 +17,11 @@ export interface Listing {
   hasBook: boolean;
 }
 
+export const checkMark = (label: string): TemplateResult =>
+  html`<span class="number finished" role="img" aria-label=${label}>✓</span>`;
+
 export function lessonLinks(lessons: ListedLesson[], { language, opened, finished }: Listing): TemplateResult {
-  const mark = html`<span class="number finished" role="img" aria-label=${catalogMessages[language].finished}>✓</span>`;
+  const mark = checkMark(catalogMessages[language].finished);
   return html`<ol class="lessons">
     ${lessons.map(
       ({ name, number, title }) =>

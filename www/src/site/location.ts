@@ -16,7 +16,7 @@ export function experimentUrl(experiment: string, language: Language): string {
   return `?${new URLSearchParams({ lang: language, experiment }).toString()}`;
 }
 
-/** Whether a built-in experiment opens in the playground. */
+/** Whether a built-in experiment is a playground or a challenge. An exercise cannot be told by its name. */
 export function isPlayground(experiment: string): boolean {
   return experiment.startsWith("playground") || isChallenge(experiment);
 }

@@ -39,7 +39,7 @@ export const catalogStyles = css`
   input::placeholder {
     color: var(--_soft);
   }
-  .challenges,
+  .tasks,
   .features,
   .more {
     margin-top: 64px;
@@ -47,7 +47,7 @@ export const catalogStyles = css`
   /* Laying out every list would delay the lab above them. */
   @media screen {
     .tile > *,
-    .challenges,
+    .tasks,
     .features {
       content-visibility: auto;
       contain-intrinsic-block-size: auto 160px;
@@ -138,13 +138,13 @@ export const catalogStyles = css`
     color: #9fd0ff;
   }
 
-  .challenges ul {
+  .tasks ul {
     display: grid;
     grid-template-columns: repeat(auto-fill, minmax(min(100%, 250px), 1fr));
     gap: 12px;
     margin-top: 20px;
   }
-  .challenges a {
+  .tasks a {
     display: grid;
     grid-template-columns: auto 1fr;
     align-content: start;
@@ -155,21 +155,23 @@ export const catalogStyles = css`
     border-radius: 12px;
     background: var(--_bg);
   }
-  .challenges a:is(:hover, [aria-current]) {
+  .tasks a:is(:hover, [aria-current]) {
     border-color: var(--_ack);
   }
-  .challenges .number {
+  .tasks .number {
     border-color: transparent;
     border-radius: 6px;
-    background: var(--_ack-fill);
-    color: var(--_ack);
     font-weight: 700;
   }
-  .challenges b {
+  .tasks .number:not(.finished) {
+    background: var(--_ack-fill);
+    color: var(--_ack);
+  }
+  .tasks b {
     font-weight: 600;
     line-height: 22px;
   }
-  .challenges small {
+  .tasks small {
     grid-column: 2;
     overflow-wrap: anywhere;
   }
@@ -243,7 +245,7 @@ export const catalogStyles = css`
     h2 {
       font-size: 22px;
     }
-    .challenges,
+    .tasks,
     .features,
     .more {
       margin-top: 44px;

@@ -1,5 +1,5 @@
-// <step-catalog>: the landing page below its lab. It lists the topics with their lessons, the challenges and the other
-// experiments, or the results of a search.
+// <step-catalog>: the landing page below its lab. It lists the topics with their lessons, the exercises, the
+// challenges and the other experiments, or the results of a search.
 
 import { LitElement, html, nothing, type TemplateResult } from "lit";
 import { property } from "lit/decorators.js";
@@ -9,8 +9,9 @@ import { catalogMessages } from "../messages/catalog.js";
 import { shared } from "../theme.js";
 import { CatalogSearch } from "./catalog-search.js";
 import { lessonsOf, type Entry, type ListedLesson } from "./catalog.js";
+import { exercisesOf } from "./curriculum.js";
 import { features } from "./features.js";
-import { lessonLinks, listStyles, routeHeader, type Listing } from "./lesson-link.js";
+import { checkMark, lessonLinks, listStyles, routeHeader, type Listing } from "./lesson-link.js";
 import { experimentUrl, isChallenge } from "./location.js";
 import { catalogStyles } from "./step-catalog.css.js";
 import "./step-related.js";
@@ -32,6 +33,8 @@ export class StepCatalog extends LitElement {
     const { listing } = this;
     const text = catalogMessages[listing.language];
     const lessons = lessonsOf(listing.catalog);
+    const exercises = exercisesOf(listing.catalog, listing.catalog.experiments);
+    const challenges = listing.catalog.experiments.filter(({ name }) => isChallenge(name));
     const finished = lessons.filter(({ name }) => listing.finished.includes(name)).length;
     const results = this.#search.results(listing);
     const note = finished > 0 ? text.progress(finished, lessons.length) : text.lessonsNote(lessons.length);
@@ -49,8 +52,8 @@ export class StepCatalog extends LitElement {
       </div>
       ${
         results?.lists ??
-        html`${route(lessons, listing)} ${topics(lessons, listing)} ${challenges(listing)} ${features(listing)}
-        ${experiments(lessons, listing)}`
+        html`${route(lessons, listing)} ${topics(lessons, listing)} ${tasks("exercises", exercises, listing)}
+        ${tasks("challenges", challenges, listing)} ${features(listing)} ${experiments(lessons, listing)}`
       }`;
   }
 }
@@ -87,20 +90,19 @@ function link({ name }: Entry, { language, opened }: Listing, content: TemplateR
   </li>`;
 }
 
-function challenges(listing: Listing): TemplateResult {
-  const { catalog, language } = listing;
+function tasks(kind: "exercises" | "challenges", entries: Entry[], listing: Listing): TemplateResult | typeof nothing {
+  if (entries.length === 0) return nothing;
+  const { language, finished } = listing;
   const text = catalogMessages[language];
-  // The heading already says "Challenge:".
-  const card = ({ title, about }: Entry, index: number): TemplateResult =>
-    html`<span class="number">${index + 1}</span> <b>${title[language].replace(/^.*?[:：]\s*/, "")}</b>
-      <small>${about[language]}</small>`;
-  return html`<section class="challenges">
-    <h2>${text.challenges}</h2>
-    <p class="note">${text.challengesNote}</p>
+  // The heading already says "Exercise:" or "Challenge:".
+  const card = ({ name, title, about }: Entry, index: number): TemplateResult =>
+    html`${finished.includes(name) ? checkMark(text.solved) : html`<span class="number">${index + 1}</span>`}
+      <b>${title[language].replace(/^.*?[:：]\s*/, "")}</b> <small>${about[language]}</small>`;
+  return html`<section class="tasks ${kind}">
+    <h2>${text[kind]}</h2>
+    <p class="note">${text[`${kind}Note`]}</p>
     <ul>
-      ${catalog.experiments
-        .filter(({ name }) => isChallenge(name))
-        .map((entry, index) => link(entry, listing, card(entry, index)))}
+      ${entries.map((entry, index) => link(entry, listing, card(entry, index)))}
     </ul>
   </section>`;
 }
@@ -109,7 +111,8 @@ function experiments(lessons: ListedLesson[], listing: Listing): TemplateResult 
   const { catalog, language } = listing;
   const text = catalogMessages[language];
   const others = catalog.experiments.filter(
-    ({ name, twinOf }) => !twinOf && !isChallenge(name) && !lessons.some((lesson) => lesson.name === name),
+    ({ name, twinOf, isExercise }) =>
+      !twinOf && !isExercise && !isChallenge(name) && !lessons.some((lesson) => lesson.name === name),
   );
   const row = ({ name, title, lesson }: Entry): TemplateResult =>
     html`${title[language]}${lesson ? text.fullSize : ""} <code>${name}</code>`;

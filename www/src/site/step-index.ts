@@ -5,7 +5,7 @@ import { LitElement, html, nothing, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../custom-element.js";
-import { experimentNames } from "../engine/assets.js";
+import { exerciseNames, experimentNames } from "../engine/assets.js";
 import { loadChunk } from "../engine/load.js";
 import { messageOf } from "../error-message.js";
 import type { LabStatus } from "../lab/element.js";
@@ -97,9 +97,10 @@ export class StepIndex extends LitElement {
   }
 
   #opened(name: string, listing: Listing | undefined, language: Language): TemplateResult {
-    return html`<div class="opened ${isPlayground(name) ? "playground" : this.mode}">
+    const isWide = isPlayground(name) || exerciseNames.includes(name);
+    return html`<div class="opened ${isWide ? "playground" : this.mode}">
       ${
-        isPlayground(name)
+        isWide
           ? html`<step-lab mode="playground" experiment=${name} lang=${language}></step-lab>`
           : lab(name, language, false, listing && onward(name, listing))
       }
@@ -119,16 +120,16 @@ export class StepIndex extends LitElement {
   };
 }
 
-/** The route goes on with its next lesson. Any other lesson leads to its challenge first. */
+/** The route goes on with its next lesson. Any other lesson leads to its challenge or exercise first. */
 function onward(name: string, { catalog, language }: Listing): TemplateResult {
   const [text, lessons] = [siteMessages[language], lessonsOf(catalog)];
   const next = lessons[lessons.find((lesson) => lesson.name === name)?.number ?? -1]?.name;
-  const challenge = catalog.route.includes(name) ? undefined : catalog.challenges[name];
-  const [to, label] = challenge
-    ? [challenge, text.challenge]
-    : next
-      ? [next, text.nextLesson]
-      : [DEFAULT_PLAYGROUND, text.playground];
+  const tasks = [
+    [catalog.challenges[name], text.challenge],
+    [catalog.exercises[name], text.exercise],
+  ];
+  const choices = [...(catalog.route.includes(name) ? [] : tasks), [next, text.nextLesson]];
+  const [to = DEFAULT_PLAYGROUND, label = text.playground] = choices.find(([to]) => to) ?? [];
   return html`<a slot="next" href=${experimentUrl(to, language)}>${label}</a>`;
 }
 

@@ -8,6 +8,7 @@ import { catalogMessages } from "../messages/catalog.js";
 import { shared } from "../theme.js";
 import { bookUrl, loadBookSections, type BookSections } from "./book-files.js";
 import { lessonsOf, type Entry } from "./catalog.js";
+import { exercisesOf } from "./curriculum.js";
 import { lessonLinks, listStyles, routeHeader, type Listing } from "./lesson-link.js";
 import { experimentUrl } from "./location.js";
 
@@ -35,7 +36,7 @@ const styles = css`
   .links a:hover {
     border-color: var(--_accent);
   }
-  .links .next {
+  .links :is(.next, .nextExercise) {
     color: var(--_accent);
   }
   .links p {
@@ -65,12 +66,16 @@ export class StepRelated extends LitElement {
     const lessons = lessonsOf(catalog);
     const entry = catalog.experiments.find(({ name }) => name === opened);
     const lesson = lessons.find(({ name }) => name === (entry?.twinOf ?? opened));
-    const small = lessons.find(({ name }) => name === entry?.lesson);
-    const challenge = catalog.experiments.find(({ name }) => name === catalog.challenges[lesson?.name ?? ""]);
+    const ownLesson = lessons.find(({ name }) => name === entry?.lesson || catalog.exercises[name] === opened);
+    const [challenge, exercise] = [catalog.challenges, catalog.exercises].map((byLesson) =>
+      catalog.experiments.find(({ name }) => name === byLesson[lesson?.name ?? ""]),
+    );
+    const exercises = exercisesOf(catalog, catalog.experiments);
+    const nextExercise = exercises.find((_, at) => at > 0 && exercises[at - 1] === entry);
     const isOnRoute = catalog.route.includes(lesson?.name ?? "");
     const section = entry && this.sections?.[language][entry.name];
     const link = (
-      kind: "previous" | "next" | "lessonOfRun" | "challenge",
+      kind: "previous" | "next" | "lessonOfRun" | "challenge" | "exercise" | "nextExercise",
       to: Entry | undefined,
     ): TemplateResult | typeof nothing =>
       to
@@ -100,7 +105,8 @@ export class StepRelated extends LitElement {
           : nothing
       }
       <div class="links">
-        ${link("next", lesson && lessons[lesson.number])} ${link("challenge", challenge)} ${link("lessonOfRun", small)}
+        ${link("next", lesson && lessons[lesson.number])} ${link("nextExercise", nextExercise)}
+        ${link("challenge", challenge)} ${link("exercise", exercise)} ${link("lessonOfRun", ownLesson)}
         ${
           section
             ? html`<a href=${bookUrl(section.url, language)}><small>${text.readInBook}</small> ${section.title}</a>`
