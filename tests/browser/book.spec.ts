@@ -41,6 +41,14 @@ test.describe("without script", () => {
         await expect(page.locator("main pre", { hasText: code })).toHaveCount(1);
     });
 
+  test("an exercise shows its task, and neither a hint nor the solution", async ({ page }) => {
+    for (const url of ["delivery.html", "experiments/bill-once.html"]) {
+      await page.goto(`/book/en/${url}`);
+      await expect(page.getByText("Each order must have exactly one row")).toBeVisible();
+      expect(await page.content()).not.toMatch(/make the second write harmless|insertIfAbsent\(/);
+    }
+  });
+
   test("the chapter has its figures", async ({ page }) => {
     await page.goto("/book/en/acks.html");
     await expect(page.locator("main")).toContainText("Of 400 records");
@@ -104,11 +112,19 @@ test("the chapter fetches only the experiment that is in view", async ({ page })
   expect(fetched).toEqual(["acks-and-broker-crash.bin"]);
 });
 
-test("the list has the lessons in learning order, then every other experiment", async ({ page, request }) => {
+test("the list has the lessons in learning order, then the exercises and every other experiment", async ({
+  page,
+  request,
+}) => {
   const { route, groups, experiments } = (await (await request.get("/experiments/index.json")).json()) as Catalog;
   const lessons = [...route, ...groups.flatMap((group) => group.lessons).filter((name) => !route.includes(name))];
   await page.goto("/book/zh/experiments.html");
-  await expect(page.locator("main h2")).toHaveText(["半小时入门", ...groups.map(({ title }) => title.zh), "更多实验"]);
+  await expect(page.locator("main h2")).toHaveText([
+    "半小时入门",
+    ...groups.map(({ title }) => title.zh),
+    "练习",
+    "更多实验",
+  ]);
   await expect(page.locator("main ol li > code")).toHaveText(lessons);
   const others = await page.locator("main ul li > code").allTextContents();
   expect([...lessons, ...others]).toEqual(expect.arrayContaining(experiments.map(({ name }) => name)));
@@ -188,12 +204,12 @@ test("a reworded heading keeps its published anchor", () => {
   }
 });
 
-test("every lesson and challenge has a section", async ({ request }) => {
+test("every lesson, exercise and challenge has a section", async ({ request }) => {
   const { groups, experiments } = (await (await request.get("/experiments/index.json")).json()) as Catalog;
   const sections = (await (await request.get("/book/sections.json")).json()) as BookSections;
-  const challenges = experiments.map(({ name }) => name).filter((name) => name.startsWith("challenge-"));
+  const tasks = experiments.filter(({ name, isExercise }) => isExercise || name.startsWith("challenge-"));
   for (const language of ["en", "zh"] as const) {
-    const names = [...groups.flatMap(({ lessons }) => lessons), ...challenges];
+    const names = [...groups.flatMap(({ lessons }) => lessons), ...tasks.map(({ name }) => name)];
     expect(names.filter((name) => !sections[language][name])).toEqual([]);
   }
   expect(sections.en["acks-and-failover"]?.url).toBe("acks.html#when-the-leader-fails");
@@ -210,14 +226,34 @@ test("only one stylesheet blocks a chapter's rendering, and its own script is sm
 test("a code block is coloured, and its button copies it", async ({ page, context }) => {
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await page.goto("/book/en/consumer-groups.html");
-  const block = page.locator("main pre:has(.language-java)").first();
+  const block = page.locator("main pre:has(.language-java)").filter({ visible: true }).first();
   await expect(block.locator(".keyword").first()).toBeVisible();
   await button(block, "Copy").click();
   await expect(button(block, "Copied")).toBeVisible();
-  const sample = /```java\n(.*?)\n```/s.exec(
+  const sample = /```java\n(Map.*?)\n```/s.exec(
     readFileSync(new URL("../../book/en/src/consumer-groups.md", import.meta.url), "utf8"),
   );
   expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(sample?.[1]);
+});
+
+test("a Java listing runs with its hidden set-up, and its lesson stays beside it", async ({ page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await page.goto("/book/zh/applications.html");
+  const listing = page.locator('step-command[for="dead-letters"]');
+  await expect(listing.locator("pre:has(.language-java)").filter({ visible: true })).toHaveCount(1);
+  await button(listing, "运行").click();
+  await expect(listing.getByRole("log")).toContainText("dead letter from payments-0@1", { timeout: 20_000 });
+  await expect(page.locator(".with-lab", { has: listing })).toHaveCSS("display", "grid");
+});
+
+test("an exercise's page opens its starter, and the search finds it", async ({ page }) => {
+  await page.goto("/book/en/index.html");
+  await button(page, "Search").click();
+  await page.getByRole("searchbox").fill("exercise pause");
+  await page.locator("dialog").getByRole("link", { name: "Exercise: Slow work" }).click();
+  await expect(button(page, "Check")).toBeVisible();
+  await expect(page.locator(".cm-content")).toContainText("handle(record)");
+  await expect(page.locator(".cm-content")).not.toContainText("pause");
 });
 
 test("on a phone, the contents open from the header and lead to a section", async ({ page }) => {

@@ -96,7 +96,9 @@ test("a lesson links to its exercise, which is marked once it passes", async ({ 
   await button(page, "Check").click();
   await expect(page.locator("step-lab")).toContainText("was never billed");
   await expect(solved).toHaveCount(0);
-  await page.locator(".cm-content").fill(`while (running) {
+  await page.locator(".cm-content").press("ControlOrMeta+a");
+  await page.keyboard.press("Delete");
+  await page.keyboard.insertText(`while (running) {
     consumer.poll(Duration.ofMillis(200)).forEach(record -> handle(record));
     consumer.commitSync();
   }`);

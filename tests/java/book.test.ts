@@ -8,7 +8,7 @@ import { after, before, describe, test } from "node:test";
 import { root } from "../../www/scripts/root.mjs";
 import { steplog } from "../support/binary.mjs";
 import { startCluster, startSteplog, temporaryDirectory } from "../support/processes.mjs";
-import { compileJava, logDirectory, runJava, runShell } from "./book/runner.js";
+import { compileCompleted, compileJava, logDirectory, runJava, runShell } from "./book/runner.js";
 import { type Sample, manualSamples, samples } from "./book/samples.js";
 
 const recorded = JSON.parse(readFileSync(join(root, "tests/oracle/facts/claims.json"), "utf8")) as {
@@ -67,7 +67,8 @@ const BOOK_CHECKS: Checks = {
     assert.deepEqual([ends.length, ends.reduce((sum, end) => sum + end)], [3, 4]);
   },
   "new KafkaProducer": async (sample) => assert.deepEqual(await java(sample, "alone"), []),
-  failedOrders: async (sample) => assert.deepEqual(await java(sample, "send"), ["failed [large]", "stored [tea]"]),
+  failedOrders: async (sample) =>
+    assert.deepEqual(await java(sample, "send"), ["0 failed", "1 failed", "failed [large]", "stored [tea]"]),
   "--topic single": async (sample) =>
     assert.equal((await shell(sample)).at(-1), `single:0:${recorded.stable.min_insync_above_replicas.end_offset}`),
   // A header of 61 bytes, 7 for the record's fields, and 6 for its key and value.
@@ -119,7 +120,7 @@ const BOOK_CHECKS: Checks = {
     assert.deepEqual(lines, ["orders:0:2"]);
   },
   RecordDeserializationException: async (sample) =>
-    assert.deepEqual(await java(sample, "deserialize"), ["committed 1", "committed 2", "committed 3"]),
+    assert.deepEqual(await java(sample, "deserialize"), ["committed 3"]),
   "kafka-share-groups.sh": async (sample) =>
     assert.match((await shell(sample)).join("\n"), /^a\nb\nc$.*^packers +parcels +0 +0 +0 *$/ms),
 };
@@ -150,6 +151,12 @@ const ELSEWHERE: Record<string, string> = {
   embedding: "the package's tests and tests/browser/embedding.spec.ts embed labs",
 };
 
+/** The labs of the Java samples that run in a scenario here. tests/book/java-listings.test.ts runs all of them. */
+const WITH_SCENARIO = [
+  ...["first-send", "callback", "first-poll", "commit-first"],
+  ...["process-first", "transfer", "transform", "unreadable"],
+];
+
 const [book, manual] = [samples("en"), manualSamples("run/broker")];
 const matches = ({ page, code }: Sample, key: string): boolean => key === page || code.includes(key);
 const isElsewhere = (sample: Sample): boolean => Object.keys(ELSEWHERE).some((key) => matches(sample, key));
@@ -167,6 +174,9 @@ test("each sample that is tested elsewhere exists", () => {
   const unused = Object.keys(ELSEWHERE).filter((key) => ![...book, ...manual].some((sample) => matches(sample, key)));
   assert.deepEqual(unused, []);
 });
+
+test("javac accepts each Java sample as a complete file", () =>
+  compileCompleted(runnable.filter(({ kind }) => kind === "java")));
 
 function testInOrder(source: string, inOrder: Sample[], checks: Checks): void {
   const keysOf = ({ code }: Sample): string[] => Object.keys(checks).filter((key) => code.includes(key));
@@ -197,7 +207,9 @@ describe("the book's samples", { concurrency: true }, () => {
     });
 
   describe("on one broker", { concurrency: false }, () => {
-    const inOrder = runnable.filter((sample) => !isExperiment(sample));
+    const inOrder = runnable.filter((sample) =>
+      sample.kind === "java" ? WITH_SCENARIO.includes(sample.lab ?? "") : !isExperiment(sample),
+    );
 
     before(async () => {
       compileJava(inOrder.filter(({ kind }) => kind === "java"));

@@ -15,6 +15,7 @@ import org.apache.kafka.common.serialization.*;
  */
 abstract class Sample {
     private static final String TOO_LARGE = "x".repeat(2 << 20);
+    private static final String LAST_NUMBER = "3";
     private static final Duration INTERVAL = Duration.ofMillis(100);
 
     String address;
@@ -33,6 +34,7 @@ abstract class Sample {
 
     void process(ConsumerRecord<String, String> order) {
         if (order.value().equals("bad")) throw new HandlerException();
+        if (order.value().equals(LAST_NUMBER)) running = false;
     }
 
     ProducerRecord<String, String> paymentFor(ConsumerRecord<String, String> order) {
@@ -63,12 +65,11 @@ abstract class Sample {
     /** Sends a good record and one that is too large. */
     private void send() throws Exception {
         createTopic(name);
-        producer = newProducer(Map.of());
-        for (var entry : Map.of("good", "tea", "large", TOO_LARGE).entrySet()) {
+        for (var entry : List.of(Map.entry("good", "tea"), Map.entry("large", TOO_LARGE))) {
+            producer = newProducer(Map.of());
             record = new ProducerRecord<>(name, entry.getKey(), entry.getValue());
             run();
         }
-        producer.close();
         System.out.println("failed " + failedOrders.stream().map(ProducerRecord::key).toList());
         System.out.println("stored " + readCommitted(name));
     }
@@ -123,19 +124,17 @@ abstract class Sample {
         consumer.close();
     }
 
-    /** A consumer with default settings polls three times. Its deserializer throws for the second of three records. */
+    /** A consumer with default settings reads three records. Its deserializer throws for the second. */
     private void deserializeGoodAndBad() throws Exception {
         createTopic(name);
-        writeBatch(List.of("1", "bad", "3"));
+        writeBatch(List.of("1", "bad", LAST_NUMBER));
         TopicPartition partition = new TopicPartition(name, 0);
         admin.alterConsumerGroupOffsets(name, Map.of(partition, new OffsetAndMetadata(0))).all().get();
         Deserializer<String> numbers = (topic, bytes) -> Integer.valueOf(new String(bytes)).toString();
         consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", address, "group.id", name), numbers, numbers);
         consumer.subscribe(List.of(name));
-        for (int poll = 0; poll < 3; poll++) {
-            run();
-            System.out.println("committed " + committed(name).get(partition));
-        }
+        run();
+        System.out.println("committed " + committed(name).get(partition));
         consumer.close();
     }
 

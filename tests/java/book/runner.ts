@@ -49,6 +49,19 @@ export function compileJava(samples: Sample[]): void {
   compile([join(import.meta.dirname, "Sample.java"), ...files].map((file) => ({ file })));
 }
 
+/** Compiles each sample as the file that `steplog java` makes of it and its hidden set-up. */
+export async function compileCompleted(samples: Sample[]): Promise<void> {
+  const files = [];
+  for (const [index, { setup, code }] of samples.entries()) {
+    const file = join(directory, `Listing${index}.java`);
+    writeFileSync(file, setup + code);
+    const lines = await linesOf(resolve(steplog), ["java", file]);
+    writeFileSync(file, `package listing${index}; ${lines.join("\n")}`);
+    files.push({ file });
+  }
+  compile(files);
+}
+
 /** The lines that a sample prints in one of the scenarios of Sample.java. */
 export function runJava(sample: Sample, scenario: string, address: string): Promise<string[]> {
   const name = classNames.get(sample) ?? assert.fail(`not compiled: ${sample.code}`);

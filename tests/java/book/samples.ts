@@ -9,14 +9,24 @@ export interface Sample {
   /** The language of the code block, such as `java` or `sh`. */
   kind: string;
   code: string;
+  /** The id of the lab that its Run button names. */
+  lab: string | undefined;
+  /** The Java that the page hides before it. */
+  setup: string;
 }
+
+/** A block, after the start of its <step-command> and its hidden set-up, if it has them. */
+const BLOCK =
+  /^(?:<step-command for="(.+)">\s+)?(?:<div data-step-setup hidden>\s+```java\n([^]*?)^```\s+<\/div>\s+)?```(\w*).*\n([^]*?)^```$/gm;
 
 /** Without the shell comments, which are translated. */
 const samplesIn = (page: string, markdown: string): Sample[] =>
-  Array.from(markdown.matchAll(/^```(\w*).*?\n(.*?)^```$/gms), ([, kind = "", code = ""]) => ({
+  Array.from(markdown.matchAll(BLOCK), ([, lab, setup = "", kind = "", code = ""]) => ({
     page,
     kind,
     code: code.replaceAll(/ +# .*/g, ""),
+    lab,
+    setup,
   }));
 
 /** In the book's order. */
