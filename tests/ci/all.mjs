@@ -113,6 +113,10 @@ const parts = {
     nodeTests("the knobs of the lessons", "tests/book/knobs.test.ts", page),
     nodeTests("the Chinese terms", "tests/book/terms.test.ts", page),
   ],
+  exercises: () => [
+    nodeTests("the exercises' verdicts", "tests/exercises/checker.test.ts", page),
+    nodeTests("steplog grade", "tests/exercises/grade.test.ts", page, native),
+  ],
   scripts: () => [
     nodeTests("portability of the scripts", "tests/platforms/scripts.test.mjs"),
     nodeTests("resuming", "tests/ci/passed-checks.test.ts"),
@@ -156,6 +160,10 @@ const parts = {
       ),
     ];
   },
+  "exercises-on-kafka": () => {
+    install.java();
+    return [{ ...nodeTests("the exercises on Apache Kafka", "tests/exercises/jvm.test.ts", page), isExclusive: true }];
+  },
   examples: () => [suite("examples", "test:examples", native)],
   limits: () => [suite("limits", "test:limits", page)],
   clients: () => [suite("real clients", "test:clients", page, native)],
@@ -175,6 +183,7 @@ const GROUPS = {
     "tarball",
     "platforms",
     "random-java",
+    "exercises-on-kafka",
     "examples",
     "limits",
     "clients",
@@ -190,6 +199,7 @@ const UNSUPPORTED = {
     codecs: "needs Linux for the reference codecs",
     java: "needs Linux for tests/oracle/kafka, the shell script that fetches Kafka's jars",
     "random-java": "needs Linux for tests/oracle/kafka",
+    "exercises-on-kafka": "needs Linux for tests/oracle/kafka",
     limits: "needs Linux for /proc and resource limits",
     clients: "needs Linux for tests/oracle/kafka",
     oracle: "needs Linux for tests/oracle/kafka",

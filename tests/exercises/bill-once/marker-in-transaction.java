@@ -1,0 +1,14 @@
+// Writes the bill and a marker for the record's offset in one database transaction.
+// Passes.
+while (running) {
+    for (var record : consumer.poll(Duration.ofMillis(200))) {
+        String id = record.partition() + "@" + record.offset();
+        db.begin();
+        if (!db.contains("processed", id)) {
+            db.insert("processed", id, "done");
+            db.insert("bills", record.value(), "charged");
+        }
+        db.commit();
+    }
+    consumer.commitSync();
+}

@@ -1,0 +1,75 @@
+// Right solutions pass each exercise. Its starter and wrong solutions fail for the right reason, in a run that replays.
+import assert from "node:assert/strict";
+import { describe, test } from "node:test";
+
+import { type Failure, Session, type Verdict } from "../../www/pkg/steplog.js";
+import { type Exercise, type ExpectedFailure, exercises, openProgram } from "./exercises.ts";
+
+const STARTERS: Record<string, ExpectedFailure> = {
+  "send-before-exit": { problem: /order-\d never reached the topic/, faults: [] },
+  "survive-a-failover": { problem: /order-\d was confirmed .* but is not in the topic/, faults: ["failover"] },
+  "keep-the-order": { problem: /is out of sequence/, faults: ["lost-response"] },
+  "lose-no-order": { problem: /order-\d was never billed/, faults: ["crash"] },
+  "bill-once": { problem: /order-1 was billed twice/, faults: ["crash"] },
+  "pass-the-poison": { problem: /order-3 was never billed/, faults: [] },
+  "slow-work": { problem: /did not poll for 3\d\d\d ms/, faults: [] },
+  "worker-pool": { problem: /order-\d was never billed/, faults: ["crash"] },
+  "copy-exactly-once": { problem: /invoice-1 was written twice/, faults: ["crash"] },
+  outbox: { problem: /order-1 is in the table, but was never published/, faults: ["crash"] },
+};
+
+/** The page's verdict names a fault only in its sentence. */
+const CAUSES: Record<string, RegExp> = {
+  crash: /^The process crashed/,
+  "lost-response": /^The response was lost/,
+  "retriable-error": /NOT_ENOUGH_REPLICAS/,
+  reject: /INVALID_RECORD/,
+  failover: /the leader crashed/,
+  rebalance: /the group rebalanced/,
+};
+
+const faultsOf = ({ causes }: Failure): string[] =>
+  causes.flatMap(({ en }) => Object.keys(CAUSES).filter((fault) => CAUSES[fault]?.test(en)));
+
+function check({ bytes }: Exercise, text: string): Verdict {
+  const session = new Session(bytes, undefined, {});
+  const checker = session.checker(text);
+  const { verdict } = checker.work(Infinity);
+  checker.free();
+  session.free();
+  return verdict ?? assert.fail("there is no verdict");
+}
+
+function assertReplays(exercise: Exercise, text: string, { actions, us }: Failure): void {
+  const session = openProgram(exercise, text, actions);
+  const { unapplied, stopped } = session.work(Infinity);
+  assert.deepEqual({ unapplied, stopped }, { unapplied: [], stopped: undefined });
+  session.runUntil(us);
+  session.work(Infinity);
+  session.seek(us);
+  assert.equal(session.position().us, us);
+  assert.equal(session.linkActions().length, session.programActions(exercise.program, text).length + actions.length);
+  session.free();
+}
+
+test("each exercise has two right solutions and three wrong ones", () => {
+  assert.deepEqual(exercises.map(({ name }) => name).sort(), Object.keys(STARTERS).sort());
+  for (const { name, solutions } of exercises) {
+    const wrong = solutions.filter(({ failure }) => failure).length;
+    assert.ok(wrong >= 3 && solutions.length - wrong >= 2, name);
+  }
+});
+
+for (const exercise of exercises)
+  describe(exercise.name, () => {
+    const starter = { name: "the starter", text: exercise.starter, failure: STARTERS[exercise.name] };
+    for (const { name, text, failure: expected } of [starter, ...exercise.solutions])
+      test(`${name} ${expected ? "fails" : "passes"}`, () => {
+        const { summary, failure } = check(exercise, text);
+        if (!expected) return assert.deepEqual(failure, undefined);
+        assert.ok(failure, summary.en);
+        assert.match(failure.problem.en, expected.problem);
+        assert.deepEqual(faultsOf(failure), expected.faults);
+        assertReplays(exercise, text, failure);
+      });
+  });

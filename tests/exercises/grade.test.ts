@@ -1,0 +1,75 @@
+// The exit codes and the JSON of `steplog grade`, in the npm command and in the native one.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, test } from "node:test";
+
+import { npmSteplog, steplog } from "../support/binary.mjs";
+import { temporaryDirectory } from "../support/processes.mjs";
+
+interface Report {
+  exercise: string;
+  passed: boolean;
+  error?: string;
+  runs?: Record<string, number>;
+  failure?: { problem: string; faults: string[]; line: number; actions: string[] } | null;
+}
+
+const RIGHT = join(import.meta.dirname, "outbox/relay-thread.java");
+const WRONG = join(import.meta.dirname, "outbox/no-transaction.java");
+const directory = temporaryDirectory("grade");
+writeFileSync(join(directory, "Broken.java"), 'int number = "one";\n');
+
+for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [steplog] }))
+  describe(`the ${name} command`, () => {
+    function grade(...args: string[]) {
+      const [program = "", ...before] = command();
+      return spawnSync(program, [...before, "grade", ...args], { cwd: directory, encoding: "utf8" });
+    }
+
+    function gradeAsJson(file: string, expectedStatus: number): Report {
+      const { status, stdout, stderr } = grade("outbox", file, "--json");
+      assert.equal(status, expectedStatus, stderr);
+      return JSON.parse(stdout) as Report;
+    }
+
+    test("exits with 0 for a pass, and counts the runs of each kind", () => {
+      const { exercise, passed, failure, runs: { total, ...kinds } = {} } = gradeAsJson(RIGHT, 0);
+      assert.deepEqual({ exercise, passed, failure }, { exercise: "outbox", passed: true, failure: null });
+      assert.deepEqual(Object.keys(kinds).sort(), ["crash", "lost-response", "pairs", "reject", "without-faults"]);
+      const sum = Object.values(kinds).reduce((a, b) => a + b);
+      assert.equal(total, sum);
+    });
+
+    test("exits with 1 for a failure, and names its fault and line", () => {
+      const { passed, failure } = gradeAsJson(WRONG, 1);
+      assert.ok(!passed && failure && failure.actions.length > 0);
+      assert.deepEqual([failure.faults, failure.line], [["crash"], 6]);
+      const { status, stdout } = grade("outbox", WRONG);
+      assert.equal(status, 1);
+      assert.ok(stdout.includes(failure.problem), stdout);
+      assert.ok(stdout.endsWith(`${WRONG}:6: db.insert("outbox", order, "unsent");\n`), stdout);
+    });
+
+    test("exits with 2 for a program that does not compile", () => {
+      const { passed, error = "" } = gradeAsJson("Broken.java", 2);
+      assert.equal(passed, false);
+      assert.match(error, /Broken\.java:1:/);
+    });
+
+    test("exits with 2 without a file or an exercise", () => {
+      for (const args of [["outbox"], ["outbox", "Missing.java"], ["no-such-exercise", RIGHT], ["hello", RIGHT]]) {
+        const { status, stdout, stderr } = grade(...args);
+        assert.deepEqual({ args, status, stdout }, { args, status: 2, stdout: "" });
+        assert.notEqual(stderr, "");
+      }
+    });
+
+    test("what --starter prints fails, and what --solution prints passes", () => {
+      for (const [flag, status] of Object.entries({ "--starter": 1, "--solution": 0 })) {
+        writeFileSync(join(directory, "Printed.java"), grade("outbox", flag).stdout);
+        assert.equal(grade("outbox", "Printed.java").status, status, flag);
+      }
+    });
+  });

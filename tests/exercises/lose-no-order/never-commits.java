@@ -1,0 +1,8 @@
+// Loses nothing, but every restart bills all orders again.
+// Problem: never commits an offset past order-\d
+// Faults: none
+while (running) {
+    for (var record : consumer.poll(Duration.ofMillis(200))) {
+        handle(record);
+    }
+}

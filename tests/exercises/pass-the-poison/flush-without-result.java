@@ -1,0 +1,15 @@
+// flush() also returns when the send has failed.
+// Problem: is not in dead-letters
+// Faults: reject
+consumer.subscribe(List.of("orders"));
+while (running) {
+    try {
+        consumer.poll(Duration.ofMillis(200)).forEach(record -> handle(record));
+    } catch (RecordDeserializationException e) {
+        String raw = StandardCharsets.UTF_8.decode(e.valueBuffer()).toString();
+        producer.send(new ProducerRecord<>("dead-letters", raw));
+        producer.flush();
+        consumer.seek(e.topicPartition(), e.offset() + 1);
+    }
+    consumer.commitSync();
+}
