@@ -111,6 +111,7 @@ const parts = {
   book: () => [
     nodeTests("the book's build", "tests/book/experiments.test.ts tests/book/generated-pages.test.ts", page),
     nodeTests("the knobs of the lessons", "tests/book/knobs.test.ts", page),
+    nodeTests("the book's Java listings", "tests/book/java-listings.test.ts", page),
     nodeTests("the Chinese terms", "tests/book/terms.test.ts", page),
   ],
   exercises: () => [

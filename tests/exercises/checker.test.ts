@@ -24,6 +24,7 @@ const CAUSES: Record<string, RegExp> = {
   "lost-response": /^The response was lost/,
   "retriable-error": /NOT_ENOUGH_REPLICAS/,
   reject: /INVALID_RECORD/,
+  outage: /^The broker crashed/,
   failover: /the leader crashed/,
   rebalance: /the group rebalanced/,
 };

@@ -1,10 +1,11 @@
 // The exit codes and the JSON of `steplog grade`, in the npm command and in the native one.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, test } from "node:test";
 
+import { root } from "../../www/scripts/root.mjs";
 import { npmSteplog, steplog } from "../support/binary.mjs";
 import { temporaryDirectory } from "../support/processes.mjs";
 
@@ -52,6 +53,15 @@ for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [s
       assert.ok(stdout.endsWith(`${WRONG}:6: db.insert("outbox", order, "unsent");\n`), stdout);
     });
 
+    test("says which fault it could not try, and fails a program that had nothing to do", () => {
+      const source = readFileSync(join(root, "book/experiments/lose-no-order/experiment.toml"), "utf8");
+      writeFileSync(join(directory, "reject.toml"), source.replace(/^faults = .*/m, 'faults = ["reject"]'));
+      writeFileSync(join(directory, "empty.toml"), source.replace(/^await send.*\n/gm, ""));
+      writeFileSync(join(directory, "Starter.java"), grade("lose-no-order", "--starter").stdout);
+      assert.match(grade("reject.toml", "Starter.java").stdout, /^Passed 1 run.* has no step for `reject`\.$/m);
+      assert.match(grade("empty.toml", "Starter.java").stdout, /^Failed in run 1\.\nThe program does nothing/);
+    });
+
     test("exits with 2 for a program that does not compile", () => {
       const { passed, error = "" } = gradeAsJson("Broken.java", 2);
       assert.equal(passed, false);
@@ -59,7 +69,13 @@ for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [s
     });
 
     test("exits with 2 without a file or an exercise", () => {
-      for (const args of [["outbox"], ["outbox", "Missing.java"], ["no-such-exercise", RIGHT], ["hello", RIGHT]]) {
+      for (const args of [
+        ["outbox"],
+        ["outbox", "Missing.java"],
+        ["no-such-exercise", RIGHT],
+        ["hello", RIGHT],
+        [RIGHT, "outbox"],
+      ]) {
         const { status, stdout, stderr } = grade(...args);
         assert.deepEqual({ args, status, stdout }, { args, status: 2, stdout: "" });
         assert.notEqual(stderr, "");

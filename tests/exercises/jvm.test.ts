@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { execFile, execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { after, before, test } from "node:test";
 import { promisify } from "node:util";
 
@@ -46,6 +46,8 @@ const programs = exercises.flatMap((exercise) =>
     .filter(({ failure }) => !failure)
     .map(({ name, text }, index) => ({ exercise, name, text, classes: join(directory, `${exercise.name}-${index}`) })),
 );
+/** By a program's directory. */
+const mainClasses = new Map<string, string>();
 let kafka: ReturnType<typeof startKafka>;
 
 const java = (classes: string, ...args: string[]) =>
@@ -66,6 +68,7 @@ function writeFiles(exercise: Exercise, text: string, classes: string): string[]
   mkdirSync(classes);
   for (const { name, text } of files)
     writeFileSync(join(classes, name), text.replaceAll("localhost:9092", kafka.address));
+  mainClasses.set(classes, basename(files[0]?.name ?? "", ".java"));
   return files.map(({ name }) => join(classes, name));
 }
 
@@ -101,7 +104,7 @@ for (const { exercise, name, classes } of programs)
 
     // A producer ends by itself. A consumer gets SIGTERM once it has committed every record.
     const isConsumer = records.length > 0;
-    const running = java(classes, exercise.program);
+    const running = java(classes, mainClasses.get(classes) ?? "");
     const ended = running.catch((error: Error & { code?: number; stdout: string }) => {
       if (isConsumer && error.code === 143) return error;
       throw error;

@@ -26,7 +26,7 @@ fn variant<'a>(lesson: &'a Lesson, choices: &[(&str, &str)]) -> &'a Variant {
 }
 
 /// The error must point at the `§` in `marked`.
-fn assert_mistake(marked: &str, message: &str) {
+pub(crate) fn assert_mistake(marked: &str, message: &str) {
     let (before, after) = marked.split_once('§').expect("a marked position");
     let (line, column) = (before.split('\n').count(), before.rsplit('\n').next().unwrap().chars().count() + 1);
     let error = read_lesson("mine", "mine.toml", &format!("{before}{after}")).expect_err(message);

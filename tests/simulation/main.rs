@@ -5,6 +5,7 @@ mod clients;
 mod compat;
 mod conditions;
 mod embedded;
+mod exercise_files;
 mod experiment_format;
 mod experiment_language;
 mod experiments;

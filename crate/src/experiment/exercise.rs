@@ -27,19 +27,26 @@ pub(crate) enum ExerciseFault {
     LostResponse,
     RetriableError,
     Reject,
+    Outage,
     Failover,
     Rebalance,
 }
 
 impl ExerciseFault {
-    pub const ALL: [(&str, ExerciseFault); 6] = [
+    pub const ALL: [(&str, ExerciseFault); 7] = [
         ("crash", ExerciseFault::Crash),
         ("lost-response", ExerciseFault::LostResponse),
         ("retriable-error", ExerciseFault::RetriableError),
         ("reject", ExerciseFault::Reject),
+        ("outage", ExerciseFault::Outage),
         ("failover", ExerciseFault::Failover),
         ("rebalance", ExerciseFault::Rebalance),
     ];
+
+    /// Whether it changes the cluster or the group so much that a run has at most one.
+    pub fn is_once_in_a_run(self) -> bool {
+        matches!(self, ExerciseFault::Outage | ExerciseFault::Failover | ExerciseFault::Rebalance)
+    }
 
     pub fn name(self) -> &'static str {
         Self::ALL[self as usize].0

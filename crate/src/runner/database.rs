@@ -59,10 +59,6 @@ impl<'a> Database<'a> {
         self.connection.transaction = None;
     }
 
-    pub fn is_in_transaction(&self) -> bool {
-        self.connection.transaction.is_some()
-    }
-
     pub fn has_uncommitted_writes(&self) -> bool {
         !self.connection.uncommitted_writes().is_empty()
     }

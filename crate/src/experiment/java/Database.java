@@ -4,7 +4,8 @@ static final DemoDatabase db = new DemoDatabase();
 static final class DemoDatabase {
     private final List<String[]> writes = new ArrayList<>();
     private int committed;
-    private boolean isOpen;
+    /** Has the open transaction. The calls of other threads wait for its end. */
+    private Thread owner;
 
     void insert(String table, String key, String value) { write(table, key, Objects.requireNonNull(value)); }
     void put(String table, String key, String value) { insert(table, key, value); }
@@ -17,29 +18,46 @@ static final class DemoDatabase {
     String get(String table, String key) { return rows(table).get(key); }
     boolean contains(String table, String key) { return rows(table).containsKey(key); }
     synchronized Map<String, String> rows(String table) {
+        awaitTurn();
         Map<String, String> rows = new LinkedHashMap<>();
         for (String[] write : writes) if (write[0].equals(table)) rows.compute(write[1], (key, old) -> write[2]);
         return rows;
     }
-    synchronized boolean isInTransaction() { return isOpen; }
+    synchronized boolean isInTransaction() { return owner == Thread.currentThread(); }
     synchronized void begin() {
-        if (isOpen) throw new IllegalStateException("A transaction is already open");
-        isOpen = true;
+        if (isInTransaction()) throw new IllegalStateException("A transaction is already open");
+        awaitTurn();
+        owner = Thread.currentThread();
     }
     synchronized void commit() {
-        if (!isOpen) throw new IllegalStateException("No transaction is open");
-        for (isOpen = false; committed < writes.size(); committed++) {
+        if (!isInTransaction()) throw new IllegalStateException("No transaction is open");
+        for (; committed < writes.size(); committed++) {
             System.out.println("db " + Arrays.toString(writes.get(committed)));
         }
+        owner = null;
+        notifyAll();
     }
     synchronized void rollback() {
+        if (!isInTransaction()) return;
         writes.subList(committed, writes.size()).clear();
-        isOpen = false;
+        commit();
     }
     private synchronized void write(String table, String key, String value) {
-        writes.add(new String[] {Objects.requireNonNull(table), Objects.requireNonNull(key), value});
-        if (isOpen) return;
-        begin();
-        commit();
+        String[] write = {Objects.requireNonNull(table), Objects.requireNonNull(key), value};
+        boolean isAlone = !isInTransaction();
+        if (isAlone) begin();
+        writes.add(write);
+        if (isAlone) commit();
+    }
+    private void awaitTurn() {
+        boolean wasInterrupted = false;
+        while (owner != null && !isInTransaction()) {
+            try {
+                wait();
+            } catch (InterruptedException e) {
+                wasInterrupted = true;
+            }
+        }
+        if (wasInterrupted) Thread.currentThread().interrupt();
     }
 }

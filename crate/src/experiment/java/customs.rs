@@ -38,6 +38,9 @@ pub(crate) const HANDLE_METHOD: &str = "startHandling";
 const DATABASE: &str = "static final steplog.app.Database db = new steplog.app.Database();";
 const JVM_DATABASE: &str = include_str!("Database.java");
 
+const CLOSE_AT_EXIT: &str =
+    "static {\n    Runtime.getRuntime().addShutdownHook(new Thread(() -> producer.close()));\n}";
+
 /// Ctrl-C ends the loop, and leaves `main` time to close its clients.
 const SHUTDOWN_HOOK: &str = r#"static {
     Thread main = Thread.currentThread();
@@ -51,13 +54,25 @@ const SHUTDOWN_HOOK: &str = r#"static {
     }, "shutdown"));
 }"#;
 
-/// Of `java.util.function.Consumer` and the like, these are what a text about Kafka means.
-const PREFERRED: &[&str] =
-    &["org.apache.kafka.clients.consumer.Consumer", "org.apache.kafka.common.errors.TimeoutException"];
+/// The classes that a text about Kafka means, where several have one name.
+fn preferred(fragment: &Outline<'_>) -> Vec<&'static str> {
+    let has_timed_get = fragment.has(&["TimeUnit"]) && fragment.has(&[".", "get", "("]);
+    let timeout = match has_timed_get {
+        true => "java.util.concurrent.TimeoutException",
+        false => "org.apache.kafka.common.errors.TimeoutException",
+    };
+    vec!["org.apache.kafka.clients.consumer.Consumer", timeout]
+}
+
+/// Whether threads that the fragment starts may still run after its last statement.
+fn leaves_threads(fragment: &Outline<'_>) -> bool {
+    (fragment.has(&["Executors"]) || fragment.has(&["new", "Thread"]))
+        && !["join", "awaitTermination", "addShutdownHook"].iter().any(|method| fragment.has(&[".", method]))
+}
 
 /// `config` is added to `props`, and `takes_config` is set if the fragment uses those.
 pub(super) fn customs(fragment: &Outline<'_>, config: &Config, takes_config: &Cell<bool>, runtime: Runtime) -> Context {
-    let mut context = Context { preferred: PREFERRED.to_vec(), ..Context::default() };
+    let mut context = Context { preferred: preferred(fragment), ..Context::default() };
     if fragment.needs("props") {
         context.members.push("static Properties props = customaryProperties();".to_owned());
     }
@@ -69,11 +84,17 @@ pub(super) fn customs(fragment: &Outline<'_>, config: &Config, takes_config: &Ce
             continue;
         }
         let declaration = |changes| format!("{class}<String, String> {name} = customary{class}({changes})");
-        context.members.push(client.factory());
-        if !has_own_client && fragment.prepares("props", name) {
+        let takes_props = !has_own_client && fragment.prepares("props", name);
+        let removes_keys = takes_props && fragment.needs("props") && fragment.has(&["props", ".", "remove"]);
+        context.members.push(client.factory(if removes_keys { "new Properties()" } else { "customaryProperties()" }));
+        if takes_props {
             context.locals.push((name, declaration("props")));
+            continue;
+        }
+        context.members.push(format!("static final {};", declaration("Map.of()")));
+        if name == "producer" && leaves_threads(fragment) {
+            context.members.push(CLOSE_AT_EXIT.to_owned());
         } else {
-            context.members.push(format!("static final {};", declaration("Map.of()")));
             context.resources.push(name);
         }
     }
@@ -132,13 +153,13 @@ fn not_in<'a>(config: &Config, settings: &[Option<(&'a str, &'a str)>]) -> Vec<(
 }
 
 impl Client {
-    fn factory(&self) -> String {
+    fn factory(&self, defaults: &str) -> String {
         let Client { class, name, settings, first_call } = self;
         let settings: String = settings.iter().map(|(key, value)| put("config", key, value)).collect();
         let first_call = first_call.map(|call| format!("    {name}.{call};\n")).unwrap_or_default();
         format!(
             "static {class}<String, String> customary{class}(Map<?, ?> changes) {{\n    \
-             Properties config = customaryProperties();\n{settings}    config.putAll(changes);\n    \
+             Properties config = {defaults};\n{settings}    config.putAll(changes);\n    \
              {class}<String, String> {name} = new {class}<>(config);\n{first_call}    return {name};\n}}"
         )
     }

@@ -52,7 +52,9 @@ impl Experiment {
             return Err(at_start(message!("control-not-java", name = client)));
         };
         text.clone_into(&mut java.files[0].text);
-        if compile(&java.files, &config)?.code.is_none() {
+        // With a statement it is a fragment, so a whole class can use the supplied names too.
+        let runs = compile(&java.files, &config).is_ok_and(|compiled| compiled.code.is_some());
+        if !runs && !java.files[0].setup.ends_with(NO_OPERATION) {
             java.files[0].setup += NO_OPERATION;
         }
         if !compile(&java.files, &config)?.takes_config {

@@ -25,7 +25,6 @@ impl Effects<'_, '_> {
         match method {
             HANDLE_METHOD => return self.start_handling(arguments),
             "readRows" => return Some(self.cx.database().visible_rows(&arguments.take::<String>()?).to_data()),
-            "isTransactionOpen" => return Some(self.cx.database().is_in_transaction().to_data()),
             "writeRow" => {
                 let (table, key, value): (String, String, _) =
                     (arguments.take()?, arguments.take()?, arguments.take()?);

@@ -27,7 +27,7 @@ use self::trial::{Status, Trial};
 pub(crate) use self::verdict::Verdict;
 use self::verdict::{Failure, RunCounts};
 use super::RunError;
-use crate::experiment::exercise::{Exercise, ExerciseFault};
+use crate::experiment::exercise::Exercise;
 use crate::experiment::{Experiment, Variant};
 use crate::java::CompileError;
 use crate::lab::Lab;
@@ -36,7 +36,7 @@ use crate::sim::NoTrace;
 
 const PAIRS_MAX: usize = 20;
 /// No further pair is tried after this many events in all, so that a program that polls often is checked in time.
-const EVENTS_FOR_PAIRS_MAX: u64 = 500_000;
+const EVENTS_FOR_PAIRS_MAX: u64 = 200_000;
 const KEYFRAMES_MAX: usize = 32;
 /// A larger program is replayed from an earlier keyframe.
 const KEYFRAME_BYTES_MAX: usize = 4 << 20;
@@ -133,7 +133,7 @@ impl Checker {
         match self.trial.points.as_slice() {
             [] => self.untried = all().rev().collect(),
             [first] => {
-                let is_repeatable = !matches!(first.fault, ExerciseFault::Failover | ExerciseFault::Rebalance);
+                let is_repeatable = !first.fault.is_once_in_a_run();
                 let follows = |next: &Point| next.begins() > first.at && (is_repeatable || next.fault != first.fault);
                 self.passed.push((first.clone(), all().filter(follows).collect()));
             }

@@ -44,7 +44,9 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<Point> {
         ExerciseFault::LostResponse => step.request.is_some(),
         // A broker accepts any sequence number from a new producer, so not even idempotence survives the first one failing.
         ExerciseFault::RetriableError => step.kind == StepKind::Produce { is_first: false },
-        ExerciseFault::Reject | ExerciseFault::Failover => matches!(step.kind, StepKind::Produce { .. }),
+        ExerciseFault::Reject | ExerciseFault::Outage | ExerciseFault::Failover => {
+            matches!(step.kind, StepKind::Produce { .. })
+        }
     };
     let point = |at, owner, step| {
         let previous = steps.iter().rfind(|earlier| earlier.owner == owner && earlier.at < at).cloned();
@@ -55,7 +57,7 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<Point> {
     if fault == ExerciseFault::Crash {
         points.extend(steps.last().map(|last| point(last.at + LEAD + LEAD, last.owner, None)));
     }
-    if matches!(fault, ExerciseFault::Crash | ExerciseFault::Rebalance | ExerciseFault::Failover) {
+    if fault == ExerciseFault::Crash || fault.is_once_in_a_run() {
         points.dedup_by_key(|point| (point.at, point.owner));
     }
     let (all, kept) = (points.len(), points.len().min(POINTS_MAX));

@@ -71,6 +71,8 @@ struct Process {
     polled_at: Option<Instant>,
     /// The line and the records of a commit whose request is still to come.
     called_commit: Option<(Option<u32>, Vec<String>)>,
+    /// The values that it has sent since its last Produce request.
+    unsent: Vec<String>,
     /// The line of the last call that ends a transaction, and whether it commits.
     end_transaction: (Option<u32>, bool),
     /// It has committed offsets, and done nothing since.
@@ -193,7 +195,10 @@ impl ProgramTrace {
                 self.most_parallel = self.most_parallel.max(process.handling.len());
                 return self.active_at = self.active_at.max(*until);
             }
-            Operation::Send(value) => (StepKind::Send, Some(text_of(value))),
+            Operation::Send(value) => {
+                process.unsent.push(text_of(value));
+                (StepKind::Send, Some(text_of(value)))
+            }
             Operation::Write { table, key, is_delete } => {
                 (StepKind::Write { table: table.clone(), is_delete: *is_delete }, Some(key.clone()))
             }
@@ -219,7 +224,9 @@ impl ProgramTrace {
             let Some(frame) = sent_bytes(event, Cause { event: event.id, effect: Some(effect) }) else { continue };
             let api = frame.get(4..).and_then(<[u8]>::first_chunk).map(|key| ApiKey(i16::from_be_bytes(*key)));
             let (kind, line, items) = match api {
-                Some(ApiKey::PRODUCE) => (StepKind::Produce { is_first: starts_sequence(&frame) }, None, Vec::new()),
+                Some(ApiKey::PRODUCE) => {
+                    (StepKind::Produce { is_first: starts_sequence(&frame) }, None, std::mem::take(&mut process.unsent))
+                }
                 Some(ApiKey::END_TXN) => {
                     let (line, commits) = process.end_transaction;
                     (StepKind::EndTransaction { commits }, line, Vec::new())

@@ -32,6 +32,8 @@ const RESTARTS_MAX: usize = 3;
 const CONNECTION_CLOSES_AFTER: Duration = Duration::from_ms(10);
 /// How long a leader runs without its followers before it crashes. They stay in the ISR.
 const FOLLOWERS_LAG_FOR: Duration = Duration::from_ms(300);
+/// Longer than a sleep that stands in for a flush, and shorter than a producer's default timeouts.
+pub(super) const OUTAGE: Duration = Duration::from_ms(20_000);
 
 pub(super) enum Status {
     Running,
@@ -187,16 +189,27 @@ impl Trial {
                 let name = names.into_iter().find(|name| experiment.client(name).is_none()).unwrap_or_default();
                 self.plan(last, Control::AddInstance { name, of });
             }
+            ExerciseFault::Outage => self.plan_outage(first),
             ExerciseFault::Failover => self.plan_failover(first),
         }
     }
 
-    /// Of the first partition of the first topic.
+    /// The leader and the replicas of the first partition of the first topic.
+    fn first_partition(&self) -> Option<(i32, Vec<i32>)> {
+        let (image, topic) = self.lab.metadata().zip(self.lab.experiment().topics.first())?;
+        image.topic(&topic.name)?.partitions.get(&0).map(|it| (it.leader, it.replicas.clone()))
+    }
+
+    fn plan_outage(&mut self, at: Instant) {
+        let Some((node, _)) = self.first_partition() else { return };
+        self.plan(at, Control::Node { node, command: NodeCommand::Kill });
+        self.plan(at + OUTAGE, Control::Node { node, command: NodeCommand::Start });
+    }
+
     fn plan_failover(&mut self, at: Instant) {
-        let topic = self.lab.metadata().zip(self.lab.experiment().topics.first());
-        let partition = topic.and_then(|(image, topic)| image.topic(&topic.name)?.partitions.get(&0));
-        let Some((leader, replicas)) = partition.map(|it| (it.leader, it.replicas.clone())) else { return };
-        self.plan(at + FOLLOWERS_LAG_FOR, Control::Node { node: leader, command: NodeCommand::Kill });
+        let Some((leader, replicas)) = self.first_partition() else { return };
+        // After a mere kill, its kernel would still deliver the Fetch responses that it has written.
+        self.plan(at + FOLLOWERS_LAG_FOR, Control::Node { node: leader, command: NodeCommand::CutPower });
         for node in replicas.into_iter().filter(|node| *node != leader) {
             self.plan(at, Control::Node { node, command: NodeCommand::Isolate });
             self.plan(at + FOLLOWERS_LAG_FOR, Control::Node { node, command: NodeCommand::Reconnect });

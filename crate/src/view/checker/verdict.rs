@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::points::Point;
 use super::requirements::Unmet;
 use super::trace::{Step, StepKind};
-use super::trial::{DURATION_MAX, Problem, Taken, Trial};
+use super::trial::{DURATION_MAX, OUTAGE, Problem, Taken, Trial};
 use crate::experiment::Experiment;
 use crate::experiment::exercise::{ExerciseFault, ITEM};
 use crate::message::{Message, message};
@@ -82,6 +82,7 @@ impl RunCounts {
             ExerciseFault::LostResponse => message!("check-runs-lost-response", count),
             ExerciseFault::RetriableError => message!("check-runs-retriable-error", count),
             ExerciseFault::Reject => message!("check-runs-reject", count),
+            ExerciseFault::Outage => message!("check-runs-outage", count),
             ExerciseFault::Failover => message!("check-runs-failover", count),
             ExerciseFault::Rebalance => message!("check-runs-rebalance", count),
         });
@@ -119,7 +120,11 @@ impl Failure {
             None => steps.iter().rfind(|step| step.line.is_some() && step.concerns(item)),
         };
         let mut causes: Vec<_> = trial.points.iter().map(|point| cause(point, item)).collect();
-        if causes.is_empty() {
+        if let [first, second] = causes.as_mut_slice()
+            && first == second
+        {
+            *second = message!("check-again");
+        } else if causes.is_empty() {
             let is_ignored = matches!(problem, Problem::Unmet(_)) && trial.ignores_handle();
             causes.push(if is_ignored { message!("check-no-handle") } else { message!("check-no-fault") });
         }
@@ -177,6 +182,7 @@ fn cause(point: &Point, item: Option<&str>) -> Message {
                 ExerciseFault::LostResponse => message!("check-lost-response", step),
                 ExerciseFault::RetriableError => message!("check-retriable-error"),
                 ExerciseFault::Reject => message!("check-reject"),
+                ExerciseFault::Outage => message!("check-outage", seconds = OUTAGE.as_ms() / 1000),
                 ExerciseFault::Failover => message!("check-failover"),
                 _ => message!("check-rebalance", step),
             }
