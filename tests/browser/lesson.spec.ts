@@ -263,7 +263,7 @@ test("rapid clicks in any order leave a consistent lab", async ({ lab }) => {
 
 for (const [thread, rows] of [
   ["any", [/thread 1\s+A1\s*$/, /thread 2\s+A2\s*$/]],
-  ["key", [/thread \d\s+A1\s+A2/]],
+  ["key", [/thread 1\s+A1\s*$/, /thread 2\s+B1\s*$/]],
 ] as const)
   test(`a consumer's card shows what its worker threads have: ${thread}`, async ({ lab }) => {
     await lab.open("worker-threads", `knobs="thread=${thread}" step="2"`);

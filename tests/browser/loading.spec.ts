@@ -166,7 +166,7 @@ test("a chapter's later lab gets its static picture when it comes near", async (
   await openShadowRoots(page);
   await holdBack(page, /storyboards\//);
   await page.goto("/book/en/acks.html", { waitUntil: "domcontentloaded" });
-  const last = page.locator("step-lab").last();
+  const last = page.locator("step-lab:not([mode])").last();
   await expect(last.locator(".brokers")).toHaveCount(0);
   await last.evaluate((lab) => lab.scrollIntoView());
   await expect(last.locator(".wide-lab .brokers")).toBeVisible();

@@ -4,6 +4,7 @@ import { readFileSync, readdirSync } from "node:fs";
 import { gunzipSync, inflateRawSync } from "node:zlib";
 
 import * as engine from "../../www/pkg/steplog.js";
+import { readJavaLibrary } from "../../www/scripts/java-library.js";
 import { loadEngine } from "../../www/src/bin/experiment.js";
 import { expect, test, type Lab } from "./lab.js";
 
@@ -90,6 +91,7 @@ for (const release of RELEASES) {
   test(`the links and saved work of release ${release} give the released results`, async () => {
     test.slow();
     loadEngine();
+    engine.setJavaLibrary(readJavaLibrary());
     for (const { about, link, outcome } of [...links, ...saved.pages])
       await test.step(about, () => expect(outcomeOf(new URLSearchParams(link))).toMatchObject(outcome));
   });

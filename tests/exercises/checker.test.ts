@@ -11,7 +11,7 @@ const STARTERS: Record<string, ExpectedFailure> = {
   "keep-the-order": { problem: /is out of sequence/, faults: ["lost-response"] },
   "lose-no-order": { problem: /order-\d was never billed/, faults: ["crash"] },
   "bill-once": { problem: /order-1 was billed twice/, faults: ["crash"] },
-  "pass-the-poison": { problem: /order-3 was never billed/, faults: [] },
+  "pass-the-poison": { problem: /#\?! makes `poll\(\)` throw/, faults: [] },
   "slow-work": { problem: /did not poll for 3\d\d\d ms/, faults: [] },
   "worker-pool": { problem: /order-\d was never billed/, faults: ["crash"] },
   "copy-exactly-once": { problem: /invoice-1 was written twice/, faults: ["crash"] },
@@ -25,7 +25,7 @@ const CAUSES: Record<string, RegExp> = {
   "retriable-error": /NOT_ENOUGH_REPLICAS/,
   reject: /INVALID_RECORD/,
   outage: /^The broker crashed/,
-  failover: /the leader crashed/,
+  failover: /^The leader crashed/,
   rebalance: /the group rebalanced/,
 };
 

@@ -1,6 +1,6 @@
 //! The Java listing of a program. `tests/java` compiles and runs the complete programs.
 
-use steplog::experiment::program::JavaListing;
+use steplog::experiment::program::{JavaListing, Program, StatementKind};
 use steplog::native::experiment::all;
 
 use crate::experiment_language::{TOPIC, client, experiment};
@@ -113,7 +113,9 @@ fn every_listing_is_part_of_its_complete_program_and_raw_clients_have_none() {
         for client in &experiment.clients {
             let label = format!("{} of {}", client.name, experiment.name);
             let program = experiment.program_of(&client.name);
-            let program = program.filter(|_| client.kind != steplog::experiment::ClientKind::Raw);
+            let is_script =
+                |program: &&Program| !program.steps.iter().any(|it| matches!(it.what, StatementKind::Java(_)));
+            let program = program.filter(is_script).filter(|_| client.kind != steplog::experiment::ClientKind::Raw);
             let java = experiment.java(&client.name);
             assert_eq!(java.is_some(), program.is_some(), "{label}");
             let (Some(java), Some(program)) = (java, program) else { continue };

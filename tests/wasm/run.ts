@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { readJavaLibrary } from "../../www/scripts/java-library.ts";
 import { root } from "../../www/scripts/root.mjs";
 import { sandboxArguments } from "../support/browsers.mjs";
 import { SEEDS, experiments, run } from "../support/experiments.mjs";
@@ -18,6 +19,7 @@ async function nativeReport(name: string, seed: number): Promise<unknown> {
 const generated = join(import.meta.dirname, "generated");
 rmSync(generated, { recursive: true, force: true });
 for (const built of ["www/pkg", "www/public/experiments"]) cpSync(join(root, built), generated, { recursive: true });
+writeFileSync(join(generated, "java-library.json"), JSON.stringify(readJavaLibrary()));
 const reports: unknown[] = [];
 for (const name of experiments) reports.push(...(await Promise.all(SEEDS.map((seed) => nativeReport(name, seed)))));
 writeFileSync(join(generated, "native-reports.json"), JSON.stringify(reports));

@@ -1,16 +1,21 @@
 // The utilities that custom partitioners and serializers use.
 package org.apache.kafka.common.utils;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 public final class Utils {
-    public static byte[] toArray(java.nio.ByteBuffer buffer) {
-        byte[] bytes = new byte[buffer.remaining()];
-        buffer.duplicate().get(bytes);
+    public static byte[] toArray(ByteBuffer buffer) { return toArray(buffer, 0, buffer.remaining()); }
+    public static byte[] toArray(ByteBuffer buffer, int size) { return toArray(buffer, 0, size); }
+    public static byte[] toArray(ByteBuffer buffer, int offset, int size) {
+        byte[] bytes = new byte[size];
+        for (int i = 0; i < size; i++) bytes[i] = buffer.get(buffer.position() + offset + i);
         return bytes;
     }
-    public static byte[] toNullableArray(java.nio.ByteBuffer buffer) { return buffer == null ? null : toArray(buffer); }
-    public static String utf8(java.nio.ByteBuffer buffer) { return utf8(toArray(buffer)); }
+    public static byte[] toNullableArray(ByteBuffer buffer) { return buffer == null ? null : toArray(buffer); }
+    public static String utf8(ByteBuffer buffer) { return utf8(toArray(buffer)); }
+    public static String utf8(ByteBuffer buffer, int length) { return utf8(toArray(buffer, length)); }
+    public static String utf8(ByteBuffer buffer, int offset, int length) { return utf8(toArray(buffer, offset, length)); }
     public static String utf8(byte[] bytes) { return new String(bytes); }
     public static byte[] utf8(String text) { return text.getBytes(); }
     private Utils() {}

@@ -171,6 +171,10 @@ impl Programs {
     }
 
     pub(super) fn kill(&mut self, owner: usize, out: &mut Vec<Order>) {
+        // Stepping stops at a crash, as at an exit.
+        if self.java_setup.stops_at_lines && self.java(owner).is_some_and(|java| java.ending().is_none()) {
+            self.recorder.notes.push((owner, super::ProgramNote::Stopped(None)));
+        }
         self.stop_program(owner);
         if self.processes.kill(owner, out)
             && let Some(program) = &mut self.programs[owner]

@@ -298,6 +298,18 @@ impl<M: Machine> World<M> {
         }
     }
 
+    /// Discards the writes of `side` that have been transmitted, and have not arrived.
+    pub(super) fn discard_in_flight(&mut self, connection: u64, side: usize, cause: Cause) {
+        let Some(link) = self.connections.get_mut(&connection) else { return };
+        let lost: Vec<_> = std::iter::from_fn(|| link.pipes[side].arrive()).collect();
+        lost.iter().for_each(|write| link.pipes[side].read(write.len()));
+        for write in lost.into_iter().filter(|write| !write.fin) {
+            let conn = conn_of(connection, 1 - side);
+            self.lose(conn, write.cause, write.len(), LostIn::SendBuffer, LostWhy::SenderDied, cause);
+        }
+        self.remove_if_finished(connection);
+    }
+
     /// Discards the writes of `side` that are unread in the receiver's kernel.
     pub(super) fn discard_unread(&mut self, connection: u64, side: usize, why: LostWhy, cause: Cause) {
         let Some(link) = self.connections.get_mut(&connection) else { return };

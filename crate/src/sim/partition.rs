@@ -1,5 +1,5 @@
 //! Network partitions and powered-off hosts. The sender's kernel keeps undeliverable segments and retransmits them with
-//! exponential backoff. As in TCP, no data is dropped or reordered.
+//! exponential backoff. As in TCP, no data is reordered, or dropped while its sender has power.
 
 use super::Machine;
 use super::process::ProcessId;
@@ -117,6 +117,10 @@ impl<M: Machine> World<M> {
         }
         let Some(undelivered) = self.outages.undelivered.remove(&(connection, side)) else { return };
         if let Some(link) = self.connections.get_mut(&connection) {
+            // A host that has lost power retransmits nothing.
+            if let Some(cause) = cause.filter(|_| link.ends[side].silent) {
+                return self.discard_in_flight(connection, side, cause);
+            }
             for write in &mut link.pipes[side].in_flight {
                 write.held_by = cause.map(|cause| cause.event);
             }

@@ -79,6 +79,19 @@ fn a_power_cut_loses_unflushed_data_and_sends_no_reset() {
 }
 
 #[test]
+fn a_host_without_power_does_not_retransmit() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
+    lab.send_at(10_000, b"before");
+    lab.fault_at(20_000, Fault::CutLink { between: (lab.server, lab.client), one_way: true });
+    lab.send_at(100_000, b"heard");
+    lab.fault_at(200_000, Fault::PowerCut { process: lab.server, batches: None });
+    lab.fault_at(250_000, Fault::MendLink { between: (lab.server, lab.client), one_way: true });
+    let events = lab.run_until(10_000_000);
+    assert_eq!(lab.client().received.len(), 1);
+    assert_eq!(lost(&events), [(LostIn::SendBuffer, LostWhy::SenderDied)]);
+}
+
+#[test]
 fn after_a_power_cut_a_peer_gets_a_reset_on_its_next_write() {
     let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10_000, b"a");

@@ -2,7 +2,7 @@
 //! the engine, so they cover the files that readers get and the engine is compiled only once.
 #![cfg(target_arch = "wasm32")]
 
-use js_sys::{Object, Reflect, Uint8Array};
+use js_sys::{JSON, Object, Reflect, Uint8Array};
 use wasm_bindgen::prelude::*;
 
 #[wasm_bindgen(raw_module = "/generated/steplog.js")]
@@ -13,6 +13,10 @@ extern "C" {
     fn set_codecs(compress: &JsValue, decompress: &JsValue);
     #[wasm_bindgen(js_name = namesCodec)]
     pub fn names_codec(compiled: &[u8]) -> bool;
+    #[wasm_bindgen(js_name = hasJava)]
+    fn has_java(compiled: &[u8]) -> bool;
+    #[wasm_bindgen(js_name = setJavaLibrary)]
+    fn set_java_library(library: &JsValue);
 
     pub type Session;
     #[wasm_bindgen(constructor, catch)]
@@ -71,13 +75,16 @@ fn init_options(module: &str) -> Object {
     options
 }
 
-/// A compiled experiment. Loads the engine, and the codecs if it needs them, as the page does.
+/// A compiled experiment. Loads the engine, and the codecs and the Java library if it needs them, as the page does.
 pub async fn load(name: &str) -> Vec<u8> {
     init_engine(&init_options("steplog")).await;
     let experiment = read(&format!("{name}.bin")).await;
     if names_codec(&experiment) {
         init_codecs(&init_options("codecs")).await;
         set_codecs(&COMPRESS.with(JsValue::clone), &DECOMPRESS.with(JsValue::clone));
+    }
+    if has_java(&experiment) {
+        set_java_library(&JSON::parse(&String::from_utf8(read("java-library.json").await).unwrap()).unwrap());
     }
     experiment
 }

@@ -53,7 +53,7 @@ export function experimentList(experiments: Experiments, language: Language): { 
 function page({ name, title, about, runModes, leftOut, isExercise }: CompiledExperiment, language: Language): Page {
   const runs = Object.entries(OPTIONS).filter(([mode]) => runModes.includes(mode));
   const commands = isExercise
-    ? [`steplog grade ${name} Solution.java`]
+    ? [`steplog grade ${name} --starter > Solution.java`, `steplog grade ${name} Solution.java`]
     : runs.map(([, option]) => `steplog run ${name}${option}`);
   const blocks = [
     `# ${escape(title[language])}`,

@@ -11,6 +11,7 @@ const en = {
   exercise: "Do the exercise",
   playground: "Open the playground",
   browse: "All lessons",
+  exercises: "Java exercises",
   catalogFailed: "The list of lessons could not be loaded.",
   factFailed: "(not available)",
   noSuchFact: (experiment: string, name: string, names: string[]): string =>
@@ -27,6 +28,7 @@ const zh: typeof en = {
   exercise: "去做练习",
   playground: "自由实验",
   browse: "全部课程",
+  exercises: "Java 练习",
   catalogFailed: "课程列表加载失败。",
   factFailed: "（无法计算）",
   noSuchFact: (experiment, name, names) => `实验“${experiment}”没有名为“${name}”的结果。可选：${names.join("、")}。`,

@@ -46,6 +46,13 @@ interface Options {
   changed(): void;
 }
 
+/** Chromium would give the new text the color of the old one in a style attribute, which a strict CSP reports. */
+function replaceSelection({ inputType, data }: InputEvent, view: EditorView): boolean {
+  if (inputType !== "insertText" || data === null || view.composing || view.state.selection.main.empty) return false;
+  view.dispatch(view.state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true });
+  return true;
+}
+
 export class CodeEditor {
   readonly #view: EditorView;
 
@@ -65,6 +72,7 @@ export class CodeEditor {
         linter(() => options.check(), { delay: LINT_DELAY_MS }),
         theme,
         EditorView.lineWrapping,
+        EditorView.domEventHandlers({ beforeinput: replaceSelection }),
         EditorView.contentAttributes.of({ "aria-label": options.label, tabindex: "0" }),
         EditorView.updateListener.of(({ docChanged }) => docChanged && options.changed()),
       ],

@@ -41,7 +41,7 @@ export function verdictView(
   return html`<div class="verdict failed" tabindex="0">
     <p>
       <b>${withInlineCode(failure.problem[language])}</b>
-      ${failure.causes.map((cause) => cause[language]).join(language === "zh" ? "" : " ")}
+      ${withInlineCode(failure.causes.map((cause) => cause[language]).join(language === "zh" ? "" : " "))}
     </p>
     <p>
       ${editing.button(label, () => editing.showRun(result.text, failure))}

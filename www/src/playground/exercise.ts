@@ -87,7 +87,7 @@ export class Exercise {
                 aria-expanded=${hint !== undefined}
                 @click=${changes(() => (this.#hints = (this.#hints + 1) % (hints.length + 1)))}
               >
-                ${hasNext ? text.nextHint : text.hint}
+                ${hasNext ? text.nextHint : hint ? text.hideHint : text.hint}
               </button>`
             : nothing
         }

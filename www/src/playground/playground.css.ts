@@ -68,6 +68,10 @@ export const playgroundStyles = css`
   :host([exercise]) .pane.picture {
     flex: 1;
   }
+  /* The requirements are about its rows. */
+  :host([exercise]) .card.database {
+    order: -1;
+  }
   .stage.enlarged .pane.picture {
     display: none;
   }

@@ -24,9 +24,10 @@ export class StepCatalog extends LitElement {
 
   static override styles = [shared, listStyles, pictureStyles, catalogStyles];
 
-  reveal(): void {
-    this.renderRoot.querySelector("a")?.focus({ preventScroll: true });
-    this.scrollIntoView();
+  reveal(selector?: string): void {
+    const section = selector === undefined ? null : this.renderRoot.querySelector(selector);
+    (section ?? this.renderRoot).querySelector("a")?.focus({ preventScroll: true });
+    (section ?? this).scrollIntoView();
   }
 
   override render(): TemplateResult {

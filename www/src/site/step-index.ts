@@ -89,6 +89,7 @@ export class StepIndex extends LitElement {
         <p class="actions">
           <a class="start" href=${start}>${startLabel}</a>
           <a href=${experimentUrl(DEFAULT_PLAYGROUND, language)}>${text.playground}</a>
+          <button @click=${this.#showExercises}>${text.exercises}</button>
           <button @click=${this.#browse}>${text.browse}</button>
         </p>
       </div>
@@ -117,6 +118,10 @@ export class StepIndex extends LitElement {
   /** A link to a fragment would replace the host's route or the reader's share link. */
   readonly #browse = (): void => {
     this.renderRoot.querySelector<StepCatalog>("step-catalog")?.reveal();
+  };
+
+  readonly #showExercises = (): void => {
+    this.renderRoot.querySelector<StepCatalog>("step-catalog")?.reveal(".exercises");
   };
 }
 

@@ -43,7 +43,7 @@ pub(super) enum Status {
 
 pub(super) enum Problem {
     Unmet(Unmet),
-    /// It meets the requirements without a single step, so they test nothing.
+    /// It meets the requirements without touching a record or a row, so they test nothing.
     NoSteps,
     /// It meets the requirements, but does not become idle.
     NeverIdle,
@@ -290,7 +290,7 @@ impl Trial {
             return Status::Running;
         }
         match self.unmet() {
-            None if is_idle && self.trace.steps.is_empty() => {
+            None if is_idle && self.trace.steps.iter().all(|step| step.items.is_empty()) => {
                 if is_over {
                     Status::Failed(Problem::NoSteps)
                 } else {

@@ -120,10 +120,8 @@ impl Failure {
             None => steps.iter().rfind(|step| step.line.is_some() && step.concerns(item)),
         };
         let mut causes: Vec<_> = trial.points.iter().map(|point| cause(point, item)).collect();
-        if let [first, second] = causes.as_mut_slice()
-            && first == second
-        {
-            *second = message!("check-again");
+        if let [first, second] = causes.as_mut_slice() {
+            *second = if first == second { message!("check-again") } else { message!("check-later", cause = *second) };
         } else if causes.is_empty() {
             let is_ignored = matches!(problem, Problem::Unmet(_)) && trial.ignores_handle();
             causes.push(if is_ignored { message!("check-no-handle") } else { message!("check-no-fault") });
@@ -171,7 +169,9 @@ fn cause(point: &Point, item: Option<&str>) -> Message {
     // What a crash prevents matters most for the item.
     let mut prevented = point.run.iter().filter(|step| point.fault == ExerciseFault::Crash && step.at >= point.at);
     let step = prevented.find(|step| step.concerns(item)).or(point.step.as_ref());
-    let [step, previous] = [step, point.previous.as_ref()].map(|step| step.map(|step| phrase(step, item)));
+    let steps = [step, point.previous.as_ref()];
+    let is_alone = steps.iter().flatten().all(|step| step.concerns(item) || step.items.is_empty());
+    let [step, previous] = steps.map(|step| step.map(|step| phrase(step, item, is_alone)));
     match (point.fault, previous, step) {
         (ExerciseFault::Crash, Some(after), Some(before)) => message!("check-crash-between", after, before),
         (ExerciseFault::Crash, None, Some(before)) => message!("check-crash-before", before),
@@ -194,10 +194,11 @@ fn produced() -> Message {
     message!("check-step-produce")
 }
 
-/// A clause in the past tense. The item that the problem names is "it".
-fn phrase(step: &Step, item: Option<&str>) -> Message {
+/// A clause in the past tense. The item that the problem names is "it" if the sentence has no other.
+fn phrase(step: &Step, item: Option<&str>, is_alone: bool) -> Message {
     let what = match step.items.first() {
-        _ if step.concerns(item) => message!("check-it"),
+        _ if step.concerns(item) && is_alone => message!("check-it"),
+        _ if step.concerns(item) => message!("check-item", item = excerpt(item.unwrap_or_default())),
         _ if matches!(step.kind, StepKind::CommitOffsets | StepKind::SendOffsets) => message!("check-offsets"),
         first => message!("check-item", item = excerpt(first.map_or("", String::as_str))),
     };
