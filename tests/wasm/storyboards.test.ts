@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
 
-import { Session, type Shot } from "../../www/pkg/steplog.js";
+import { Session, setJavaLibrary, type Shot } from "../../www/pkg/steplog.js";
+import { readJavaLibrary } from "../../www/scripts/java-library.js";
 import { root } from "../../www/scripts/root.mjs";
 import { storyboardDirectory } from "../../www/scripts/storyboards.js";
 import { knobChoices } from "../../www/src/bin/storyboard-file.js";
@@ -16,6 +17,7 @@ import type { Storyboard, StoryboardIndex } from "../../www/src/lab/storyboards.
 import { pagesStartUs } from "../../www/src/views/sequence/pages.js";
 
 loadEngine();
+setJavaLibrary(readJavaLibrary());
 const { lessons } = JSON.parse(readFileSync(join(storyboardDirectory, "index.json"), "utf8")) as StoryboardIndex;
 const asJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 

@@ -6,7 +6,16 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import * as codecs from "../../www/pkg/codecs.js";
-import { Session, initSync, setCodecs, type RecordView, type Scene, type Why } from "../../www/pkg/steplog.js";
+import {
+  Session,
+  initSync,
+  setCodecs,
+  setJavaLibrary,
+  type RecordView,
+  type Scene,
+  type Why,
+} from "../../www/pkg/steplog.js";
+import { readJavaLibrary } from "../../www/scripts/java-library.js";
 import { root } from "../../www/scripts/root.mjs";
 import { markSentence, markText } from "../../www/src/captions.js";
 import { sequenceMessages } from "../../www/src/messages/sequence.js";
@@ -16,6 +25,7 @@ import { causeSentence, linkText } from "../../www/src/views/why/why-text.js";
 
 const read = (path: string): Buffer => readFileSync(join(root, "www", path));
 initSync({ module: read("pkg/steplog_bg.wasm") });
+setJavaLibrary(readJavaLibrary());
 codecs.initSync({ module: read("pkg/codecs_bg.wasm") });
 setCodecs(codecs.compress, codecs.decompress);
 
