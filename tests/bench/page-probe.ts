@@ -100,7 +100,7 @@ export function createProbe() {
       .then(() => performance.now()),
     change,
     labs(): [Lab, ...Lab[]] {
-      const [first, ...others] = document.querySelectorAll<Lab>("step-lab");
+      const [first, ...others] = document.querySelectorAll<Lab>("step-lab:not([mode=playground])");
       if (!first) throw new Error("the page has no lab");
       return [first, ...others];
     },

@@ -5,6 +5,7 @@ import { type Browser, type Page, chromium } from "@playwright/test";
 
 import { root } from "../../www/scripts/root.mjs";
 import { serveSite } from "../../www/scripts/static-server.js";
+import type { Catalog } from "../../www/src/site/catalog.js";
 import * as install from "../support/install.mjs";
 import { ENGINE_KB_MAX, gzippedKb, wasmKb } from "../support/page-size.mjs";
 import { createProbe } from "./page-probe.js";
@@ -24,7 +25,7 @@ export async function pageRows({ runs }: { runs: number }, site = join(root, "ww
   try {
     const url = server.resolvedUrls?.local[0] ?? "";
     const catalog = readFileSync(join(site, "experiments/index.json"), "utf8");
-    const names = (JSON.parse(catalog) as { experiments: { name: string }[] }).experiments.map(({ name }) => name);
+    const names = (JSON.parse(catalog) as Catalog).experiments.filter((it) => !it.isExercise).map(({ name }) => name);
     return [
       ...(await chapterRows(browser, url, runs)),
       ...(await playgroundRows(browser, url, runs)),

@@ -138,6 +138,9 @@ export const catalogStyles = css`
     color: #9fd0ff;
   }
 
+  .tasks {
+    scroll-margin-top: 72px;
+  }
   .tasks ul {
     display: grid;
     grid-template-columns: repeat(auto-fill, minmax(min(100%, 250px), 1fr));

@@ -88,9 +88,9 @@ export class StepIndex extends LitElement {
         <slot></slot>
         <p class="actions">
           <a class="start" href=${start}>${startLabel}</a>
+          <button @click=${this.#browse}>${text.browse}</button>
           <a href=${experimentUrl(DEFAULT_PLAYGROUND, language)}>${text.playground}</a>
           <button @click=${this.#showExercises}>${text.exercises}</button>
-          <button @click=${this.#browse}>${text.browse}</button>
         </p>
       </div>
       ${name ? lab(name, language, true, html`<a slot="next" href=${start}>${startLabel}</a>`) : nothing}

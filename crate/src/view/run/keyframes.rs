@@ -25,7 +25,7 @@ impl State {
     }
 }
 
-/// Each is the state right after an event. A few temporary ones follow the position, where the others are far apart.
+/// Each is the state right after an event. A few temporary ones follow the position, where replaying is slow.
 #[derive(Clone)]
 pub(super) struct Keyframes {
     /// In order. There is at least one.
@@ -51,15 +51,9 @@ impl Keyframes {
         self.permanent.push_back(state);
     }
 
-    fn permanent_before(&self, ordinal: u64) -> &State {
-        &self.permanent[self.permanent.partition_point(|keyframe| keyframe.ordinal() <= ordinal).saturating_sub(1)]
-    }
-
-    /// Keeps a temporary copy of `lab`, which is right after an event, if one is due.
+    /// Keeps a temporary copy of `lab` if one is due.
     pub fn pass(&self, lab: &Lab, actions: usize) {
-        let ordinal = lab.next_ordinal();
-        let is_due = ordinal.is_multiple_of(TEMPORARY_EVERY)
-            && ordinal > self.permanent_before(ordinal).ordinal() + TEMPORARY_EVERY;
+        let is_due = lab.next_ordinal().is_multiple_of(TEMPORARY_EVERY);
         if is_due && lab.programs().clone_bytes() <= TEMPORARY_PROGRAM_BYTES_MAX {
             let mut temporary = self.temporary.borrow_mut();
             temporary.truncate(TEMPORARY_MAX - 1);
@@ -70,9 +64,10 @@ impl Keyframes {
     /// The last state that has at most these many events and actions. It is `current` unless a keyframe is later.
     pub fn nearest(&self, ordinal: u64, actions: usize, current: Option<State>) -> State {
         let is_before = |state: &State| state.ordinal() <= ordinal && state.actions <= actions;
+        let index = self.permanent.partition_point(|keyframe| keyframe.ordinal() <= ordinal);
         let temporary = self.temporary.borrow();
         let candidates = temporary.iter().filter(|state| is_before(state));
-        let stored = candidates.fold(self.permanent_before(ordinal), |nearest, state| {
+        let stored = candidates.fold(&self.permanent[index.saturating_sub(1)], |nearest, state| {
             if state.ordinal() > nearest.ordinal() { state } else { nearest }
         });
         current

@@ -204,7 +204,7 @@ impl Recording {
             self.checks.push((computed, lab.state_hash()));
         }
         self.java_notes.extend(last_notes(lab));
-        self.keyframes.pass(lab, self.actions.len());
+        self.pass(lab, self.actions.len());
         self.processed_counts.resize(lab.clients().len(), 0);
         for (client, count) in self.processed_counts.iter_mut().enumerate() {
             let total = lab.programs().processed_count(client);
@@ -288,7 +288,15 @@ impl Recording {
             if !state.lab.step_until(Instant(u64::MAX), &mut NoTrace) || !self.passes_check(&state.lab) {
                 return (state, Err(ReplayDiverged { branch: 0, ordinal: here + 1 }));
             }
-            self.keyframes.pass(&state.lab, state.actions);
+            self.pass(&state.lab, state.actions);
+        }
+    }
+
+    /// `lab` is right after an event. Only Java is so slow to replay that a step back needs temporary keyframes. In other
+    /// runs, copying them costs more than it saves.
+    fn pass(&self, lab: &Lab, actions: usize) {
+        if !self.java_notes.is_empty() {
+            self.keyframes.pass(lab, actions);
         }
     }
 
