@@ -87,7 +87,7 @@ pub(super) struct ProgramTrace {
     pub longest_poll_gap: Duration,
     pub most_unhandled: usize,
     pub most_parallel: usize,
-    /// When it last did more than poll in vain and commit again.
+    /// Its last activity. An empty poll and a repeated commit do not count.
     pub active_at: Instant,
     /// Each instance of the program, with its client.
     processes: Vec<(usize, Process)>,
