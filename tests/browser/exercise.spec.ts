@@ -88,4 +88,6 @@ test("a lesson's Java is edited, and then meets the lesson's crash", async ({ la
   await lab.button("+10 s").click();
   await expect(lab.element.locator(".stdout").last()).toHaveText("shipments-0@2 B1");
   await expect(lab.element.locator(".card.client", { hasText: "Shipping" })).toContainText("restarted");
+  await lab.element.page().reload();
+  await expect(editor(lab)).toContainText("shipments");
 });

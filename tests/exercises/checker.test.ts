@@ -21,10 +21,11 @@ const STARTERS: Record<string, ExpectedFailure> = {
 /** The page's verdict names a fault only in its sentence. */
 const CAUSES: Record<string, RegExp> = {
   crash: /^The process crashed/,
-  "lost-response": /^The response was lost/,
+  "lost-response": /^The response was lost|^The connection closed/,
   "retriable-error": /NOT_ENOUGH_REPLICAS/,
   reject: /INVALID_RECORD/,
   outage: /^The broker crashed/,
+  hang: /^`handle` stopped returning/,
   failover: /^The leader crashed/,
   rebalance: /the group rebalanced/,
 };
@@ -59,6 +60,41 @@ test("each exercise has two right solutions and three wrong ones", () => {
     const wrong = solutions.filter(({ failure }) => failure).length;
     assert.ok(wrong >= 3 && solutions.length - wrong >= 2, name);
   }
+});
+
+describe("a verdict", () => {
+  function failureOf(name: string, edit: (exercise: Exercise) => string): Failure {
+    const exercise = exercises.find((one) => one.name === name) ?? assert.fail(name);
+    return check(exercise, edit(exercise)).failure ?? assert.fail("it passes");
+  }
+  const solutionOf = ({ solutions }: Exercise): string => solutions[0]?.text ?? "";
+
+  test("says that an empty program has nothing to run", () => {
+    assert.match(failureOf("lose-no-order", () => "").problem.en, /there is nothing to run/);
+  });
+
+  test("quotes an exception that only a Future has", () => {
+    const commitsInWorker = ({ starter }: Exercise): string =>
+      starter.replace("() -> handle(record)", "() -> { consumer.commitSync(); handle(record); }");
+    assert.match(failureOf("worker-pool", commitsInWorker).exception?.en ?? "", /ConcurrentModificationException/);
+  });
+
+  test("names the poll that came too late", () => {
+    const { starter } = exercises.find(({ name }) => name === "slow-work") ?? assert.fail();
+    const { line = 0 } = failureOf("slow-work", () => starter);
+    assert.match(starter.split("\n")[line - 1] ?? "", /consumer\.poll/);
+  });
+
+  test("names the step that repeats for ever", () => {
+    const readsAllTopics = (exercise: Exercise): string => solutionOf(exercise).replace(/consumer.subscribe.*/, "");
+    const [cause] = failureOf("pass-the-poison", readsAllTopics).causes;
+    assert.match(cause?.en ?? "", /line 9 passed #\?! to the producer at least \d+ times/);
+  });
+
+  test("mentions no response with acks=0", () => {
+    const { causes } = failureOf("keep-the-order", ({ starter }) => `props.put("acks", "0");\n${starter}`);
+    assert.match(causes[0]?.en ?? "", /^The connection closed right after the producer sent/);
+  });
 });
 
 for (const exercise of exercises)

@@ -63,7 +63,7 @@ const captures = (text: string, pattern: RegExp): string[] => Array.from(text.ma
 function writeFiles(exercise: Exercise, text: string, classes: string): string[] {
   const session = openProgram(exercise, text);
   session.work(Infinity);
-  const files = session.checkJava(exercise.program)?.files ?? assert.fail("there is no program");
+  const files = session.jvmFiles(exercise.program);
   session.free();
   mkdirSync(classes);
   for (const { name, text } of files)

@@ -30,6 +30,9 @@ abstract class Outcome<V> implements Future<V> {
         return report();
     }
     Throwable reportedCause() { return failure; }
+    /** Tells an exercise's checker, because nothing is printed. */
+    static Throwable thrownByTask(Throwable e) { taskFailed(e.toString()); return e; }
+    private static native void taskFailed(String exception);
     private V report() throws ExecutionException {
         if (isCancelled()) throw (CancellationException) failure;
         if (failure != null) throw new ExecutionException(reportedCause());
@@ -66,7 +69,7 @@ public class FutureTask<V> extends Outcome<V> implements Runnable {
     void attempt(boolean isLast) {
         if (isSettled || runner != null) return;
         runner = Thread.currentThread();
-        try { V value = task.call(); if (isLast) settle(value, null); } catch (Throwable e) { settle(null, e); }
+        try { V value = task.call(); if (isLast) settle(value, null); } catch (Throwable e) { settle(null, thrownByTask(e)); }
         runner = null;
     }
 }
@@ -86,7 +89,9 @@ public class CompletableFuture<T> extends Outcome<T> implements CompletionStage<
     public static <U> CompletableFuture<U> supplyAsync(Supplier<U> f) { return supplyAsync(f, pool()); }
     public static <U> CompletableFuture<U> supplyAsync(Supplier<U> f, Executor executor) {
         CompletableFuture<U> future = new CompletableFuture<>();
-        executor.execute(() -> future.attempt(f).propagate());
+        executor.execute(() -> future.attempt(() -> {
+            try { return f.get(); } catch (RuntimeException e) { throw (RuntimeException) thrownByTask(e); }
+        }).propagate());
         return future;
     }
     public static CompletableFuture<Void> runAsync(Runnable f) { return runAsync(f, pool()); }

@@ -28,24 +28,26 @@ pub(crate) enum ExerciseFault {
     RetriableError,
     Reject,
     Outage,
+    Hang,
     Failover,
     Rebalance,
 }
 
 impl ExerciseFault {
-    pub const ALL: [(&str, ExerciseFault); 7] = [
+    pub const ALL: [(&str, ExerciseFault); 8] = [
         ("crash", ExerciseFault::Crash),
         ("lost-response", ExerciseFault::LostResponse),
         ("retriable-error", ExerciseFault::RetriableError),
         ("reject", ExerciseFault::Reject),
         ("outage", ExerciseFault::Outage),
+        ("hang", ExerciseFault::Hang),
         ("failover", ExerciseFault::Failover),
         ("rebalance", ExerciseFault::Rebalance),
     ];
 
-    /// Whether it changes the cluster or the group so much that a run has at most one.
+    /// Whether it lasts so long, or changes so much, that a run has at most one.
     pub fn is_once_in_a_run(self) -> bool {
-        matches!(self, ExerciseFault::Outage | ExerciseFault::Failover | ExerciseFault::Rebalance)
+        matches!(self, Self::Outage | Self::Hang | Self::Failover | Self::Rebalance)
     }
 
     pub fn name(self) -> &'static str {

@@ -35,17 +35,10 @@ pub(crate) struct Library {
     units: Vec<Unit>,
 }
 
-/// Chooses the context of a fragment by what it uses.
-pub(super) type Customs<'a> = &'a dyn Fn(&Outline<'_>) -> Context;
+/// Chooses the context of a listing by what it uses. It also gets all listings that are compiled together.
+pub(super) type Customs<'a> = &'a dyn Fn(&Outline<'_>, &[Outline<'_>]) -> Context;
 
 type Backend<'a> = dyn FnMut(&[&Unit]) -> Result<(), Vec<Error>> + 'a;
-
-pub(crate) struct Compiled {
-    /// Absent if the first source has neither a `main` nor statements of its own.
-    pub code: Option<Bytecode>,
-    /// Each source as a file that javac accepts.
-    pub files: Vec<Source>,
-}
 
 impl Library {
     /// From the name and text of each file.
@@ -72,16 +65,16 @@ impl Library {
     }
 
     /// Only the first source is a program. Of the others only the classes count, whatever their packages.
-    /// The code has the context of `customs`, and the files that of `portable`.
-    pub fn compile(
-        &self,
-        sources: &[Source],
-        customs: Customs<'_>,
-        portable: Customs<'_>,
-    ) -> Result<Compiled, Vec<CompileError>> {
+    /// `None` if it has neither a `main` nor statements of its own.
+    pub fn compile(&self, sources: &[Source], customs: Customs<'_>) -> Result<Option<Bytecode>, Vec<CompileError>> {
         let mut code = None;
         self.translate(sources, customs, &mut |units| compiler::compile(units, sources).map(|found| code = found))?;
-        Ok(Compiled { code, files: self.translate(sources, portable, &mut |_| Ok(()))? })
+        Ok(code)
+    }
+
+    /// Each source as a file that javac accepts, if it compiles.
+    pub fn whole_files(&self, sources: &[Source], customs: Customs<'_>) -> Result<Vec<Source>, Vec<CompileError>> {
+        self.translate(sources, customs, &mut |_| Ok(()))
     }
 
     /// Completes the sources to files, and returns those. `compile` gets their trees after the library's.
@@ -100,7 +93,8 @@ impl Library {
         dependencies::keep_classes(&mut outlines, self);
         let listing = |(source, outline)| Listing { source, outline, outlines: &outlines, library: self };
         let listings: Vec<Listing<'_>> = sources.iter().zip(&outlines).map(listing).collect();
-        let completed: Vec<Completed> = listings.iter().map(|one| one.complete(customs(one.outline))).collect();
+        let completed: Vec<Completed> =
+            listings.iter().map(|one| one.complete(customs(one.outline, &outlines))).collect();
         all(self.units.len(), completed.iter().map(|one| syntax::parse(&one.file.text, &one.origins)))
             .and_then(|units| compile(&Vec::from_iter(self.units.iter().chain(&units))))
             .map_err(|errors| self.report(errors, &listings))?;

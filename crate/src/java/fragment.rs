@@ -9,6 +9,8 @@ const INDENT: &str = "    ";
 /// What a fragment may use without declaring it.
 #[derive(Debug, Default)]
 pub(crate) struct Context {
+    /// Whether the listing goes into a supplied class.
+    pub is_fragment: bool,
     /// Static members of its class.
     pub members: Vec<String>,
     /// The fields among them that `main` closes at its end.
@@ -37,7 +39,7 @@ pub(super) struct Listing<'a> {
 
 impl Listing<'_> {
     /// The listing itself, if that is a whole file.
-    pub fn complete(&self, mut context: Context) -> Completed {
+    pub fn complete(&self, context: Context) -> Completed {
         let (outline, mut file) = (self.outline, Completed::default());
         let length: usize = outline.parts.iter().map(|part| part.text.len()).sum();
         let lacks_package =
@@ -46,26 +48,24 @@ impl Listing<'_> {
         let is_public =
             |part: &&Part<'_>| matches!(part.kind, PartKind::Class { head, .. } if head.contains("public "));
         let public = outline.parts.iter().find(is_public).and_then(Part::class);
-        let class = public.or_else(|| outline.classes().next()).filter(|_| !outline.is_fragment());
+        let class = public.or_else(|| outline.classes().next()).filter(|_| !context.is_fragment);
         let class = class.map_or_else(|| self.class_name(), String::from);
         file.file.name = format!("{class}.java");
-        if is_whole && !outline.lacks_imports() && lacks_package.is_none() {
+        let lacks_imports = context.is_fragment || outline.lacks_imports();
+        if is_whole && !lacks_imports && lacks_package.is_none() {
             file.file.text.clone_from(&self.source.text);
             return file;
-        }
-        if !outline.is_fragment() {
-            context.members.clear();
         }
         lacks_package.iter().for_each(|package| file.add(0, &format!("package {package};")));
         self.copy(&mut file, 0, |part| part.kind == PartKind::Package);
         self.copy(&mut file, 0, |part| part.kind == PartKind::Import);
-        if outline.lacks_imports() {
+        if lacks_imports {
             let supplied = context.members.iter().flat_map(|member| words(member));
             let names = outline.mentioned.iter().copied().chain(supplied).collect();
             file.add(0, self.imports(names, &context.preferred).trim_end());
         }
         file.separate();
-        if outline.is_fragment() {
+        if context.is_fragment {
             self.add_class(&mut file, &class, &context);
         } else {
             self.copy(&mut file, 0, |part| part.class().is_some());
@@ -120,16 +120,15 @@ impl Listing<'_> {
             file.separate();
         }
         self.copy(file, 1, |part| part.kind == PartKind::Member || part.class().is_some());
-        if self.outline.parts.iter().any(Part::is_statement) {
+        // Statements that are only set-up precede the listing's own `main`.
+        let mut own = self.outline.parts.iter().filter(|part| !part.is_setup);
+        let has_statements = own.clone().any(Part::is_statement);
+        let main = own.find(|part| !has_statements && matches!(part.kind, PartKind::Class { has_main: true, .. }));
+        if main.is_some() || self.outline.parts.iter().any(Part::is_statement) {
             file.separate();
             file.add(1, "void runFragment() throws Exception {");
             self.add_statements(file, context.locals.iter().collect());
-            // Statements that are only set-up precede the listing's own `main`.
-            let mut own = self.outline.parts.iter().filter(|part| !part.is_setup);
-            if !own.clone().any(Part::is_statement)
-                && let Some(class) =
-                    own.find(|part| matches!(part.kind, PartKind::Class { has_main: true, .. })).and_then(Part::class)
-            {
+            if let Some(class) = main.and_then(Part::class) {
                 file.add(2, &format!("{class}.main(new String[0]);"));
             }
             file.add(1, "}\n\npublic static void main(String[] args) throws Exception {");

@@ -184,7 +184,6 @@ impl Programs {
     }
 
     pub(super) fn start_java(&mut self, owner: usize) {
-        self.processes.revive(owner);
         self.processes[owner].begin(true);
     }
 

@@ -17,8 +17,6 @@ pub struct JavaCheck {
     errors: Vec<CompileError>,
     /// Whether it has a `main` or statements.
     can_run: bool,
-    /// The sources as files that javac accepts.
-    files: Vec<Source>,
 }
 
 #[derive(Debug, Serialize)]
@@ -27,16 +25,10 @@ pub struct JavaCompletions(Vec<Completion>);
 
 impl JavaCheck {
     pub fn of(sources: Vec<Source>) -> JavaCheck {
-        JavaCheck::with_config(needed(sources), &BTreeMap::new())
-    }
-
-    /// All of the sources are compiled.
-    pub(super) fn with_config(sources: Vec<Source>, config: &BTreeMap<String, String>) -> JavaCheck {
-        match compile(&sources, config) {
-            Ok(done) => {
-                JavaCheck { sources, errors: Vec::new(), can_run: done.code.is_some(), files: done.files.clone() }
-            }
-            Err(errors) => JavaCheck { sources, errors, can_run: false, files: Vec::new() },
+        let sources = needed(sources);
+        match compile(&sources, &BTreeMap::new()) {
+            Ok(done) => JavaCheck { sources, errors: Vec::new(), can_run: done.code.is_some() },
+            Err(errors) => JavaCheck { sources, errors, can_run: false },
         }
     }
 }

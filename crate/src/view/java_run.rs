@@ -32,7 +32,7 @@ pub(crate) type Print<'a> = &'a mut dyn FnMut(Stream, &str);
 /// A file of the command line, compiled with the others whose classes it uses.
 pub(crate) struct CompiledFile {
     path: String,
-    sources: Vec<Source>,
+    pub sources: Vec<Source>,
     pub compilation: Arc<Compilation>,
 }
 

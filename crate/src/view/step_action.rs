@@ -9,7 +9,7 @@ use super::observer::history::node_of;
 use super::observer::{display_text, value_text};
 use super::story::MarkEvent;
 use super::{Mark, MarkKind, RecordView, Snapshot};
-use crate::experiment::{Presentation, Role};
+use crate::experiment::{Fault, FaultKind, Presentation, Role};
 use crate::ordered::BTreeSet;
 use crate::sim::Verb;
 
@@ -66,17 +66,30 @@ impl Step<'_, '_> {
         is_drawn.then(|| lane.name.clone())
     }
 
+    /// Whether the mark's lane is a Java program that no fault kills. Its exit kills its clients.
+    fn ends_by_itself(&self, mark: &Mark) -> bool {
+        let (experiment, name) = (self.snapshot.lab.experiment(), &self.snapshot.story.lanes[mark.lane].name);
+        let kills_it = |fault: &Fault| matches!(&fault.what, FaultKind::KillClient { client, .. } if client == name);
+        experiment.java_program(name).is_some() && !experiment.faults.iter().any(kills_it)
+    }
+
     /// The first that ends a process, or else the first.
     fn fault(&self) -> Option<StepAction> {
         let mut faults = Vec::new();
         for (index, (mark, what)) in self.marks.clone().zip(self.marks(self.marks.clone())) {
             let MarkEvent::Fault { fault: FaultEvent { verb, ms: None, error: None, .. }, .. } = what else { continue };
-            // A program's `restart` also kills a client that it has closed.
-            let mut own = self.marks(0..index).filter(|(earlier, _)| earlier.lane == mark.lane);
-            let last = own.rfind(|(earlier, _)| matches!(earlier.kind, MarkKind::Closed | MarkKind::Started));
-            if *verb != Verb::Kill || last.is_none_or(|(last, _)| last.kind != MarkKind::Closed) {
-                faults.extend(self.card(mark).map(|card| (*verb, card)));
-            }
+            let mut earlier = self.marks(0..index).filter(|(own, _)| own.lane == mark.lane).map(|(own, _)| own.kind);
+            let is_fault = match verb {
+                Verb::Kill if self.ends_by_itself(mark) => false,
+                // A program's `restart` also kills a client that it has closed.
+                Verb::Kill => {
+                    earlier.rfind(|kind| matches!(kind, MarkKind::Closed | MarkKind::Started)) != Some(MarkKind::Closed)
+                }
+                // A Java program starts its clients itself.
+                Verb::Restart => earlier.next().is_some(),
+                _ => true,
+            };
+            faults.extend(self.card(mark).filter(|_| is_fault).map(|card| (*verb, card)));
         }
         let ends_process = |verb: Verb| matches!(verb, Verb::Kill | Verb::PowerCut | Verb::DiskLost);
         let verb = faults.iter().find(|(verb, _)| ends_process(*verb)).or(faults.first())?.0;

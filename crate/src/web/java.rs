@@ -1,22 +1,30 @@
 //! Java in the page: the compiler for editors, and a program's state.
 
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use super::{Result, Session, to_js};
 use crate::experiment::Lesson;
+use crate::experiment::java::jvm_files;
 use crate::java::Source;
+use crate::ordered::BTreeMap;
 use crate::view::java_editor::{JavaCheck, JavaCompletions};
 use crate::view::session::{FoundStop, JavaProcess, StopQuery};
 
 /// The first is the program, and the others have classes that it may use.
-#[derive(Deserialize, Tsify)]
+#[derive(Serialize, Deserialize, Tsify)]
 pub struct JavaSources(Vec<Source>);
 
 #[wasm_bindgen(js_name = checkJava)]
 pub fn check_java(sources: Ts<JavaSources>) -> Result<Ts<JavaCheck>> {
     to_js(JavaCheck::of(sources.to_rust()?.0))
+}
+
+/// The sources of a check without errors, as files that javac accepts.
+#[wasm_bindgen(js_name = jvmFiles)]
+pub fn jvm_files_of(sources: Ts<JavaSources>) -> Result<Ts<JavaSources>> {
+    to_js(JavaSources(jvm_files(&sources.to_rust()?.0, &BTreeMap::new())))
 }
 
 /// `offset` counts UTF-16 code units in the program's text.
@@ -38,10 +46,9 @@ impl Session {
         self.0.java_process(name, with_threads)?.map(to_js).transpose()
     }
 
-    /// Of a program at the position, with its client's settings.
-    #[wasm_bindgen(js_name = checkJava)]
-    pub fn check_java(&self, name: &str) -> Result<Option<Ts<JavaCheck>>> {
-        self.0.check_java(name).map(to_js).transpose()
+    #[wasm_bindgen(js_name = jvmFiles)]
+    pub fn jvm_files(&self, name: &str) -> Result<Ts<JavaSources>> {
+        to_js(JavaSources(self.0.jvm_files(name)))
     }
 
     #[wasm_bindgen(js_name = findStop)]

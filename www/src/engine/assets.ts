@@ -22,6 +22,7 @@ declare const EXERCISES: string[];
 declare const VERSION_1_EXPERIMENTS: string[];
 
 export const experimentNames: readonly string[] = EXPERIMENTS;
+/** A page chooses its layout by these, before the catalog has loaded. */
 export const exerciseNames: readonly string[] = EXERCISES;
 
 /**

@@ -1,3 +1,3 @@
 // What the engine knows of experiment files, settings and Java. Call these only once it has loaded.
 
-export { checkJava, completeJava, diagnose, settingKeys, vocabulary } from "../../pkg/steplog.js";
+export { checkJava, completeJava, diagnose, jvmFiles, settingKeys, vocabulary } from "../../pkg/steplog.js";

@@ -47,7 +47,7 @@ export function verdictView(
       ${editing.button(label, () => editing.showRun(result.text, failure))}
       <span>${isEdited ? text.edited : summary[language]}</span>
     </p>
-    ${failure.exit ? html`<pre>${failure.exit[language]}</pre>` : nothing}
+    ${failure.exception ? html`<pre>${failure.exception[language]}</pre>` : nothing}
   </div>`;
 }
 

@@ -8,7 +8,7 @@ import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../custom-element.js";
 import type { CompileError, Failure, JavaCheck, Source } from "../engine/index.js";
-import { checkJava, completeJava } from "../engine/vocabulary.js";
+import { checkJava, completeJava, jvmFiles } from "../engine/vocabulary.js";
 import { messageOf } from "../error-message.js";
 import type { SavedWork } from "../lab/saved-work.js";
 import { exerciseMessages } from "../messages/exercise.js";
@@ -236,6 +236,7 @@ export class StepJavaPanel extends LitElement {
   async #showFailure(text: string, failure: Failure): Promise<void> {
     await this.programs.showFailure(this.name, text, failure);
     this.#keepDraft();
+    this.scrollIntoView({ block: "nearest" });
   }
 
   async #share(): Promise<void> {
@@ -245,8 +246,9 @@ export class StepJavaPanel extends LitElement {
   }
 
   async #toggleFiles(): Promise<void> {
-    const check = this.files ? undefined : this.#compile();
-    this.files = check && (await this.programs.completeFiles(this.name, check));
+    const [{ programs, name }, sources] = [this, this.files ? undefined : this.#compile()?.sources];
+    this.files =
+      sources && (programs.reruns(name) ? await programs.jvmFiles(name, sources[0]?.text ?? "") : jvmFiles(sources));
   }
 
   #replaceText(exercise: Exercise, text: string): void {

@@ -2,7 +2,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { Failure, JavaCheck, JavaProcess, JournalEntry, Location, Source } from "../engine/index.js";
+import type { Failure, JavaProcess, JournalEntry, Location, Source } from "../engine/index.js";
 import { icon } from "../lab/icons.js";
 import type { RunState } from "../lab/run-state.js";
 import { javaMessages } from "../messages/java.js";
@@ -73,11 +73,10 @@ export class JavaPrograms {
     this.showSteps(program);
   }
 
-  /** The files for a JVM, with the settings of a declared program. */
-  async completeFiles(name: string, check: JavaCheck): Promise<Source[]> {
-    if (!this.reruns(name)) return check.files;
-    await this.load(name, check.sources[0]?.text ?? "");
-    return this.#run.session.checkJava(name)?.files ?? [];
+  /** A declared program with this text, and with its settings, as files for a JVM. */
+  async jvmFiles(name: string, text: string): Promise<Source[]> {
+    await this.load(name, text);
+    return this.#run.session.jvmFiles(name);
   }
 
   /** Replaces a program of that name. With `steps`, it pauses before its first line. */

@@ -460,6 +460,10 @@ export const playgroundStyles = css`
       border-bottom: 1px solid var(--_line);
       border-radius: 0;
     }
+    /* Scrolling to a failing run then shows the picture too. */
+    :host([exercise]) step-java-panel {
+      scroll-margin-bottom: 320px;
+    }
     :host([exercise]) :is(.pane.picture, .lab > .notice, .lab > .clock) {
       order: 1;
     }

@@ -214,7 +214,8 @@ export class StepPlayground extends Viewer<LiveRun> {
     const exercise = view && new Exercise(view, run, { changed, checked });
     const rerunsDeclared = exercise !== undefined || (this.opening.isLesson && !isNew);
     this.open = { run, scenario, java: new JavaPrograms(run, changed, rerunsDeclared), exercise };
-    this.shownJava = view?.program ?? (isNew ? undefined : this.opening.program);
+    const [edited] = run.journal.flatMap(({ action }) => (action.kind === "program" ? action.client : []));
+    this.shownJava = view?.program ?? edited ?? (isNew ? undefined : this.opening.program);
     if (this.shownJava !== undefined) this.panel = "java";
     else if (this.panel === "java") this.panel = "console";
     this.toggleAttribute("exercise", exercise !== undefined);

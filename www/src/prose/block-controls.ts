@@ -71,6 +71,12 @@ export abstract class BlockControls extends LitElement {
         border: 1px solid var(--_line);
         border-radius: 10px;
       }
+      /* The cards are stacked. */
+      @media (max-width: 560px) {
+        step-still-picture {
+          height: 400px;
+        }
+      }
       [role="alert"] {
         margin: 6px 0 0;
         color: var(--_lost);

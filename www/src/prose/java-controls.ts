@@ -140,7 +140,8 @@ export class JavaControls extends BlockControls implements JavaWatcher {
   protected override buttons(): TemplateResult {
     const [language, start] = [languageOf(this), (steps: boolean) => this.start(steps)];
     const toggleFiles = async (): Promise<void> => {
-      this.files = this.files ? undefined : (await this.#compile())?.files;
+      const check = this.files ? undefined : await this.#compile();
+      this.files = check && (await loadJava()).jvmFiles(check.sources);
       if (this.files) this.check = undefined;
     };
     return html`${this.#programs?.buttons(this.#name, start, this.button, language) ?? startButtons(start, this.button, language)}

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use super::customs::{Runtime, customs};
 use crate::experiment::ClientKind;
-use crate::java::{Bytecode, CompileError, Completion, Library, Outline, Source};
+use crate::java::{Bytecode, CompileError, Completion, Library, Source};
 use crate::message::{Message, message};
 use crate::ordered::BTreeMap;
 
@@ -34,8 +34,6 @@ thread_local! {
 pub(crate) struct Compilation {
     /// `None` if the first listing has neither a `main` nor statements.
     pub code: Option<Arc<Bytecode>>,
-    /// Each listing as a file that javac accepts.
-    pub files: Vec<Source>,
     pub(super) takes_config: bool,
 }
 
@@ -62,19 +60,26 @@ pub(crate) fn compile(files: &[Source], config: &Config) -> Compiled {
     if let Some(compiled) = cached {
         return compiled;
     }
-    let takes_config = &Cell::new(false);
-    let customs = |runtime| move |outline: &Outline<'_>| customs(outline, config, takes_config, runtime);
-    let compiled =
-        with_library(|library| library.compile(files, &customs(Runtime::Interpreter), &customs(Runtime::Jvm)));
-    let compiled = compiled.map_err(at_start)?.map(|compiled| {
-        let (code, takes_config) = (compiled.code.map(Arc::new), takes_config.get());
-        Arc::new(Compilation { code, files: compiled.files, takes_config })
+    let takes_config = Cell::new(false);
+    let code = with_library(|library| {
+        library.compile(files, &|listing, all| customs(listing, all, config, &takes_config, Runtime::Interpreter))
     });
+    let compiled = code
+        .map_err(at_start)?
+        .map(|code| Arc::new(Compilation { code: code.map(Arc::new), takes_config: takes_config.get() }));
     CACHE.with_borrow_mut(|cache| {
         cache.truncate(CACHED_MAX - 1);
         cache.push_front((files.to_vec(), config.clone(), compiled.clone()));
     });
     compiled
+}
+
+/// Each listing as a file that javac accepts, if they compile. Empty if one cannot be parsed.
+pub(crate) fn jvm_files(files: &[Source], config: &Config) -> Vec<Source> {
+    let files = with_library(|library| {
+        library.whole_files(files, &|listing, all| customs(listing, all, config, &Cell::default(), Runtime::Jvm))
+    });
+    files.ok().and_then(Result::ok).unwrap_or_default()
 }
 
 /// As [`compile`], for a program that is to run.
@@ -95,7 +100,11 @@ pub(crate) fn kind_of(code: &Bytecode) -> ClientKind {
 pub(crate) fn completions(files: &[Source], offset: usize) -> Vec<Completion> {
     let (config, takes_config) = (Config::new(), Cell::default());
     let found = with_library(|library| {
-        library.complete(files, &|of| customs(of, &config, &takes_config, Runtime::Interpreter), offset)
+        library.complete(
+            files,
+            &|listing, all| customs(listing, all, &config, &takes_config, Runtime::Interpreter),
+            offset,
+        )
     });
     found.unwrap_or_default()
 }

@@ -71,8 +71,20 @@ fn leaves_threads(fragment: &Outline<'_>) -> bool {
 }
 
 /// `config` is added to `props`, and `takes_config` is set if the fragment uses those.
-pub(super) fn customs(fragment: &Outline<'_>, config: &Config, takes_config: &Cell<bool>, runtime: Runtime) -> Context {
-    let mut context = Context { preferred: preferred(fragment), ..Context::default() };
+pub(super) fn customs(
+    fragment: &Outline<'_>,
+    all: &[Outline<'_>],
+    config: &Config,
+    takes_config: &Cell<bool>,
+    runtime: Runtime,
+) -> Context {
+    // A whole class gets the supplied names only if it has effects, which it cannot declare itself.
+    let is_effect = |name| fragment.needs(name) && !all.iter().any(|other| other.declares(name));
+    let is_fragment = fragment.is_fragment() || is_effect("handle") || is_effect("db");
+    let mut context = Context { is_fragment, preferred: preferred(fragment), ..Context::default() };
+    if !is_fragment {
+        return context;
+    }
     if fragment.needs("props") {
         context.members.push("static Properties props = customaryProperties();".to_owned());
     }
@@ -101,7 +113,7 @@ pub(super) fn customs(fragment: &Outline<'_>, config: &Config, takes_config: &Ce
     if !context.members.is_empty() {
         let settings: String = config.iter().map(|(key, value)| put("props", key, value)).collect();
         context.members.push(format!("{PROPERTIES}{settings}    return props;\n}}"));
-        takes_config.set(takes_config.get() || fragment.is_fragment());
+        takes_config.set(true);
     }
     for name in ["log", "logger"].into_iter().filter(|name| fragment.needs(name)) {
         context.members.push(format!("static final Logger {name} = LoggerFactory.getLogger(\"app\");"));

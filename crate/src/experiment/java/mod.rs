@@ -6,15 +6,13 @@ mod customs;
 use self::compiler::at_start;
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use self::compiler::library_classes;
-pub(crate) use self::compiler::{Compilation, compile, completions, executable, kind_of};
+pub(crate) use self::compiler::{Compilation, compile, completions, executable, jvm_files, kind_of};
 pub(crate) use self::customs::HANDLE_METHOD;
 use super::{Client, Experiment};
-use crate::java::CompileError;
+use crate::java::{CompileError, Source};
 use crate::message::message;
 use crate::ordered::BTreeMap;
 use crate::script::program::{JavaListing, JavaProgram, Program, Surroundings};
-
-const NO_OPERATION: &str = "\nThread.yield();";
 
 impl Experiment {
     /// A client's script in Java. `None` for an unknown client, a raw client, or a client without a script.
@@ -44,7 +42,12 @@ impl Experiment {
         clients.flat_map(|client| client.config.clone()).collect()
     }
 
-    /// Replaces the text of a client's Java program. A text without statements does nothing.
+    /// A client's Java program as files that javac accepts. `None` unless it is written in Java.
+    pub(crate) fn jvm_files(&self, client: &str) -> Option<Vec<Source>> {
+        Some(jvm_files(&self.java_program(client)?.files, &self.java_config(client)))
+    }
+
+    /// Replaces the text of a client's Java program.
     pub(crate) fn replace_java(&mut self, client: &str, text: &str) -> Result<(), Vec<CompileError>> {
         let config = self.java_config(client);
         let program = self.programs.iter_mut().find(|program| program.client == client);
@@ -52,11 +55,6 @@ impl Experiment {
             return Err(at_start(message!("control-not-java", name = client)));
         };
         text.clone_into(&mut java.files[0].text);
-        // With a statement it is a fragment, so a whole class can use the supplied names too.
-        let runs = compile(&java.files, &config).is_ok_and(|compiled| compiled.code.is_some());
-        if !runs && !java.files[0].setup.ends_with(NO_OPERATION) {
-            java.files[0].setup += NO_OPERATION;
-        }
         if !compile(&java.files, &config)?.takes_config {
             let is_own = |known: &&mut Client| known.name == client || Some(&known.name) == java.producer.as_ref();
             self.clients.iter_mut().filter(is_own).for_each(|known| known.config.clear());

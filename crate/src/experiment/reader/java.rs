@@ -11,8 +11,8 @@ use crate::script::QueryKind;
 use crate::script::program::{HANDLED, JavaProgram, Program};
 use crate::script::syntax::ParseError;
 
-const DEPENDENT_KEYS: [&str; 9] =
-    ["setup", "classes", "start_at", "stop_at", "endless", "restart_after", "processing", "tables", "use"];
+const DEPENDENT_KEYS: [&str; 10] =
+    ["setup", "classes", "start_at", "stop_at", "endless", "restart_after", "processing", "tables", "fixed", "use"];
 
 /// `None` if the client has no `java`. `client` is absent if its name or kind is invalid.
 pub(super) fn read<'a>(source: Source<'a>, section: &mut Section<'a>, client: Option<&Client>) -> Option<Program> {
@@ -29,6 +29,7 @@ pub(super) fn read<'a>(source: Source<'a>, section: &mut Section<'a>, client: Op
     let restart_after = section.given("restart_after", Section::one_or_more_durations).unwrap_or_default();
     let processing = section.given("processing", Section::one_or_more_durations).unwrap_or_default();
     let tables = section.given("tables", Section::one_or_more_texts).unwrap_or_default();
+    let fixed = section.given("fixed", Section::texts).unwrap_or_default();
     let producer = section.given("use", Section::text).map(|name| name.value.to_owned());
     // A knob switches it off with the empty name.
     let producer = producer.filter(|name| !name.is_empty());
@@ -46,6 +47,14 @@ pub(super) fn read<'a>(source: Source<'a>, section: &mut Section<'a>, client: Op
     let mut files =
         vec![file(&parts.iter().map(|part| part.value).collect::<String>(), setup.map_or("", |setup| setup.value))];
     files.extend(classes.iter().map(|class| file(class.value, "")));
+    let setting = |key: At<&str>| {
+        let value = client.config.get(key.value).cloned();
+        if value.is_none() {
+            source.report_at(key.byte, message!("file-java-fixed", key = key.value));
+        }
+        Some((key.value.to_owned(), value?))
+    };
+    let fixed = fixed.into_iter().filter_map(setting).collect();
     let mut kept = Vec::new();
     match executable(&files, &client.config) {
         Ok(code) if !can_be_drawn_as(kind_of(&code), client.kind) => {
@@ -69,7 +78,7 @@ pub(super) fn read<'a>(source: Source<'a>, section: &mut Section<'a>, client: Op
     }
     Some(Program {
         kept,
-        ..JavaProgram { files, start_at, stop_at, is_endless, restart_after, processing, producer, tables }
+        ..JavaProgram { files, start_at, stop_at, is_endless, restart_after, processing, producer, tables, fixed }
             .into_program(&client.name)
     })
 }

@@ -192,10 +192,9 @@ impl Writer {
         self.config("[client.config]", &client.config);
     }
 
-    fn java(
-        &mut self,
-        JavaProgram { files, start_at, stop_at, is_endless, restart_after, processing, producer, tables }: &JavaProgram,
-    ) {
+    fn java(&mut self, program: &JavaProgram) {
+        let JavaProgram { files, start_at, stop_at, is_endless, restart_after, processing, producer, tables, fixed } =
+            program;
         let Some((own, classes)) = files.split_first() else { return };
         if *start_at > Duration::ZERO {
             self.text("start_at", &duration(*start_at));
@@ -212,6 +211,9 @@ impl Writer {
         }
         if !tables.is_empty() {
             self.value("tables", list(tables.iter().map(|table| string(table))));
+        }
+        if !fixed.is_empty() {
+            self.value("fixed", list(fixed.keys().map(|key| string(key))));
         }
         if !own.setup.is_empty() {
             self.value("setup", multiline(own.setup.trim_end()));

@@ -84,7 +84,7 @@ impl<'a> Outline<'a> {
         self.tokens.windows(tokens.len()).any(|window| window == tokens)
     }
 
-    pub(in crate::java) fn declares(&self, name: &str) -> bool {
+    pub fn declares(&self, name: &str) -> bool {
         self.declared.contains(&name)
     }
 

@@ -5,11 +5,12 @@ use std::path::{Path, PathBuf};
 use super::knobs::Knobs;
 use super::run_java::is_java_file;
 use super::{Outcome, print, remark};
-use crate::experiment::java::{compile, library_classes};
+use crate::experiment::java::{jvm_files, library_classes};
 use crate::experiment::{Client, ClientKind, Experiment};
 use crate::java::Source;
 use crate::message::Language;
 use crate::native::experiment::compile_java;
+use crate::ordered::BTreeMap;
 use crate::spelling::did_you_mean;
 
 /// Begins the last line of a written file.
@@ -57,7 +58,7 @@ fn completed(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
         return Err(Outcome::Wrong("a Java file has no clients or knobs: give only the file".to_owned()));
     }
     let compiled = compile_java(std::slice::from_ref(&arguments.name)).map_err(Outcome::wrong)?;
-    Ok(compiled.iter().flat_map(|file| file.compilation.files.clone()).collect())
+    Ok(compiled.iter().flat_map(|file| jvm_files(&file.sources, &BTreeMap::new())).collect())
 }
 
 fn generated(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
@@ -67,13 +68,10 @@ fn generated(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
 
 /// A script's translation, or the complete files of a Java program.
 fn files_of(experiment: &Experiment, client: &Client) -> Option<Vec<Source>> {
-    match experiment.java_program(&client.name) {
-        Some(program) => Some(compile(&program.files, &experiment.java_config(&client.name)).ok()?.files.clone()),
-        None => {
-            let listing = experiment.java(&client.name)?;
-            Some(vec![Source::new(format!("{}.java", listing.class_name), &listing.complete, "")])
-        }
-    }
+    experiment.jvm_files(&client.name).or_else(|| {
+        let listing = experiment.java(&client.name)?;
+        Some(vec![Source::new(format!("{}.java", listing.class_name), &listing.complete, "")])
+    })
 }
 
 fn select(experiment: &Experiment, wanted: Option<&str>) -> Result<Vec<Source>, String> {

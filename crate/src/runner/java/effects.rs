@@ -1,4 +1,5 @@
-//! The native methods behind a fragment's `handle(record)` and `db` (`steplog.app` in `crate/java`).
+//! The native methods behind a fragment's `handle(record)` and `db` (`steplog.app` in `crate/java`), and the
+//! one that reports a failed task.
 
 use super::data::{Arguments, ToData};
 use super::operation::Operation;
@@ -33,6 +34,7 @@ impl Effects<'_, '_> {
                 self.cx.database().write(&table, key.clone(), value, on_conflict);
                 Operation::Write { table, key, is_delete }.note(self.line, self.cx);
             }
+            "taskFailed" => Operation::TaskFailed(arguments.take()?).note(self.line, self.cx),
             "beginTransaction" => self.cx.database().begin().ok()?,
             "endTransaction" if !arguments.take::<bool>()? => self.cx.database().rollback(),
             "endTransaction" => {

@@ -9,9 +9,10 @@ use super::output::Output;
 use crate::experiment::ClientKind;
 use crate::java::{Caller, Data, Exit, Host, Location, Stream};
 use crate::message::{Message, message};
-use crate::node::{CallId, Command, Duration};
+use crate::node::{CallId, Command};
 use crate::ordered::BTreeMap;
 use crate::runner::context::Context;
+use crate::script::program::JavaProgram;
 
 /// About a million lines.
 const OUTPUT_MAX_MIB: usize = 64;
@@ -31,8 +32,7 @@ pub(super) struct HostState {
 pub(super) struct RunHost<'a, 'b> {
     pub cx: &'a mut Context<'b>,
     pub state: &'a mut HostState,
-    /// The times of `handle`.
-    pub processing: &'a [Duration],
+    pub program: &'a JavaProgram,
     /// Without it, the caller of the run takes the exact output.
     pub output: Option<&'a mut Output>,
     /// Why the program must stop. The rest of its time slice has no effect.
@@ -65,11 +65,12 @@ impl Host for RunHost<'_, '_> {
         enter(caller.line, self.cx);
         let (mut arguments, line) =
             (Arguments::new(arguments), caller.line.filter(|at| at.source == 0).map(|at| at.line));
-        if let Some(result) = (Effects { cx: self.cx, processing: self.processing, line }).call(method, &mut arguments)
-        {
+        let mut effects = Effects { cx: self.cx, processing: &self.program.processing, line };
+        if let Some(result) = effects.call(method, &mut arguments) {
             return result;
         }
-        let mut clients = OwnClients { cx: self.cx, measured: self.state.measured.as_mut(), line };
+        let mut clients =
+            OwnClients { cx: self.cx, measured: self.state.measured.as_mut(), fixed: &self.program.fixed, line };
         self.state.kafka.call(method, &mut arguments, caller, &mut clients).unwrap_or_else(|why| {
             self.failure = Some(Exit::Stopped { why, at: caller.line });
             Data::Null
@@ -87,6 +88,7 @@ pub(super) fn enter(at: Option<Location>, cx: &mut Context<'_>) {
 struct OwnClients<'a, 'b> {
     cx: &'a mut Context<'b>,
     measured: Option<&'a mut MeasuredCalls>,
+    fixed: &'a BTreeMap<String, String>,
     /// Of the call.
     line: Option<u32>,
 }
@@ -100,6 +102,7 @@ impl Clients for OwnClients<'_, '_> {
             // Kafka's default. An experiment's admin client has a shorter one.
             config.entry("request.timeout.ms".to_owned()).or_insert_with(|| "30000".to_owned());
         }
+        config.extend(self.fixed.clone());
         self.cx.create_client(kind, config)
     }
 

@@ -68,8 +68,8 @@ pub(crate) struct Java {
     /// The reader has added it. It is no part of the experiment's result.
     is_added: bool,
     state: State,
-    /// How often it has exited with an error.
-    errors: usize,
+    /// Why it has exited with an error, each time.
+    errors: Vec<Message>,
     /// Of its last start.
     output: Output,
     /// How many sends have succeeded since its last start.
@@ -109,7 +109,7 @@ impl Java {
             code: code.map_err(|errors| Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n")),
             is_added,
             state: State::New,
-            errors: 0,
+            errors: Vec::new(),
             output: Output::default(),
             sent: 0,
         }
@@ -130,6 +130,15 @@ impl Java {
 
     pub fn ending(&self) -> Option<&Ending> {
         if let State::Ended(ending) = &self.state { Some(ending) } else { None }
+    }
+
+    pub fn is_running(&self) -> bool {
+        self.jvm().is_some()
+    }
+
+    /// Why it last exited with an error, even if it has restarted since.
+    pub fn last_error(&self) -> Option<&Message> {
+        self.errors.last()
     }
 
     /// Whether it is running its shutdown hooks.
@@ -184,10 +193,12 @@ impl Java {
     fn end(&mut self, ending: Ending, cx: &mut Context<'_>) {
         cx.kill();
         self.note_stop(None, cx);
-        let is_supervised = matches!(ending, Ending::Exited { .. }) && !self.source.restart_after.is_empty();
+        let has_exited = matches!(ending, Ending::Exited { .. });
         self.state = State::Ended(ending);
-        match self.failure() {
-            Some(_) if is_supervised => self.restart_later(cx),
+        let failure = self.failure();
+        self.errors.extend(failure.clone().filter(|_| has_exited));
+        match failure {
+            Some(_) if has_exited && !self.source.restart_after.is_empty() => self.restart_later(cx),
             Some(failure) if !self.is_added => cx.fail(failure),
             _ => cx.exit(),
         }
@@ -195,8 +206,7 @@ impl Java {
 
     fn restart_later(&mut self, cx: &mut Context<'_>) {
         let stop = cx.recorder.begun().zip(self.source.stop_at).map(|(begun, stop_at)| begun + stop_at);
-        let start = self.source.restart_after.get(self.errors).map(|pause| cx.now + *pause);
-        self.errors += 1;
+        let start = self.source.restart_after.get(self.errors.len() - 1).map(|pause| cx.now + *pause);
         match start.filter(|start| stop.is_none_or(|stop| *start < stop)) {
             Some(start) => self.state = State::StartsAt(start),
             None => cx.exit(),
@@ -243,7 +253,7 @@ impl Program for Java {
         let State::Running(jvm) = &mut self.state else { return self.start(cx) };
         let now = Clock { us: cx.now.0, epoch_ms: self.setup.epoch_ms.saturating_add_unsigned(cx.now.0 / 1000) };
         let output = (!self.setup.is_command).then_some(&mut self.output);
-        let mut host = RunHost { cx, state: &mut jvm.host, processing: &self.source.processing, output, failure: None };
+        let mut host = RunHost { cx, state: &mut jvm.host, program: &self.source, output, failure: None };
         let line = jvm.machine.run(now, &mut host);
         let is_timed = jvm.is_timed;
         match host.failure.or_else(|| jvm.machine.exit().cloned()) {

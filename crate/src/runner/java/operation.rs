@@ -31,6 +31,8 @@ pub(crate) enum Operation {
         is_delete: bool,
     },
     CommitDatabase,
+    /// An executor's task has thrown this exception.
+    TaskFailed(String),
 }
 
 impl Operation {

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::{Program, StatementKind, Step};
 use crate::java::Source;
 use crate::node::Duration;
+use crate::ordered::BTreeMap;
 
 /// The only statement of its [`Program`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -25,6 +26,8 @@ pub struct JavaProgram {
     pub(crate) producer: Option<String>,
     /// Those of the database that are known from the start.
     pub(crate) tables: Vec<String>,
+    /// Settings of its clients that replace the program's own.
+    pub(crate) fixed: BTreeMap<String, String>,
 }
 
 impl JavaProgram {
@@ -39,6 +42,7 @@ impl JavaProgram {
             processing: Vec::new(),
             producer: None,
             tables: Vec::new(),
+            fixed: BTreeMap::new(),
         }
     }
 

@@ -80,7 +80,7 @@ impl Grade<'_> {
     fn text_of(self, verdict: &Verdict, path: &str, text: &str) -> String {
         let mut lines = vec![verdict.summary.text(self.language)];
         if let Some(failure) = &verdict.failure {
-            let messages = std::iter::once(&failure.problem).chain(&failure.causes).chain(&failure.exit);
+            let messages = std::iter::once(&failure.problem).chain(&failure.causes).chain(&failure.exception);
             lines.extend(messages.map(|message| message.text(self.language)));
             let code = failure.line.and_then(|line| Some((line, text.lines().nth(line as usize - 1)?)));
             lines.extend(code.map(|(line, code)| format!("{path}:{line}: {}", code.trim())));
@@ -98,7 +98,7 @@ impl Grade<'_> {
                 "causes": failure.causes.iter().map(text).collect::<Vec<_>>(),
                 "faults": failure.faults.iter().map(|fault| fault.name()).collect::<Vec<_>>(),
                 "line": failure.line,
-                "exit": failure.exit.as_ref().map(text),
+                "exception": failure.exception.as_ref().map(text),
                 "actions": failure.actions,
             })
         });

@@ -17,7 +17,7 @@ pub(super) const LEAD: Duration = Duration::from_us(10);
 #[derive(Debug, Clone)]
 pub(super) struct Point {
     pub fault: ExerciseFault,
-    /// The instant of `step`.
+    /// The instant of `step`. For a hang, that of its call.
     pub at: Instant,
     /// The program's client.
     pub owner: usize,
@@ -36,14 +36,15 @@ impl Point {
     }
 }
 
-/// In the order of the run.
+/// In the order of their steps.
 pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<Point> {
     let applies = |step: &Step| match fault {
         ExerciseFault::Crash => true,
         ExerciseFault::Rebalance => !matches!(step.kind, StepKind::Send | StepKind::Write { .. }),
         ExerciseFault::LostResponse => step.request.is_some(),
         // A broker accepts any sequence number from a new producer, so not even idempotence survives the first one failing.
-        ExerciseFault::RetriableError => step.kind == StepKind::Produce { is_first: false },
+        ExerciseFault::RetriableError => matches!(step.kind, StepKind::Produce { is_first: false, .. }),
+        ExerciseFault::Hang => matches!(step.kind, StepKind::Handle { .. }),
         ExerciseFault::Reject | ExerciseFault::Outage | ExerciseFault::Failover => {
             matches!(step.kind, StepKind::Produce { .. })
         }
@@ -52,8 +53,12 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<Point> {
         let previous = steps.iter().rfind(|earlier| earlier.owner == owner && earlier.at < at).cloned();
         Point { fault, at, owner, step, previous, run: Arc::clone(steps) }
     };
+    let at = |step: &Step| match step.kind {
+        StepKind::Handle { called_at } if fault == ExerciseFault::Hang => called_at,
+        _ => step.at,
+    };
     let mut points: Vec<_> =
-        steps.iter().filter(|step| applies(step)).map(|step| point(step.at, step.owner, Some(step.clone()))).collect();
+        steps.iter().filter(|step| applies(step)).map(|step| point(at(step), step.owner, Some(step.clone()))).collect();
     if fault == ExerciseFault::Crash {
         points.extend(steps.last().map(|last| point(last.at + LEAD + LEAD, last.owner, None)));
     }

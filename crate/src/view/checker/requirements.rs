@@ -1,6 +1,6 @@
 //! Evaluates an exercise's requirements on the cluster, the database and the program's trace.
 
-use super::trace::{ProgramTrace, text_of};
+use super::trace::{Call, Peak, ProgramTrace, text_of};
 use crate::experiment::Text;
 use crate::experiment::exercise::{Condition, Items, Requirement};
 use crate::lab::Lab;
@@ -14,6 +14,8 @@ pub(super) enum Unmet {
         text: Text,
         /// The first item or the number that violates it.
         item: String,
+        /// Where that number was reached.
+        call: Option<Call>,
     },
     /// A partition that a requirement reads has no running leader.
     Offline(TopicPartition),
@@ -27,9 +29,18 @@ pub(super) fn first_unmet<'a>(
     trace: &ProgramTrace,
 ) -> Option<Unmet> {
     requirements.find_map(|Requirement { condition, text, .. }| match (State { lab, trace }).violation(condition) {
-        Ok(item) => Some(Unmet::Requirement { text: text.clone(), item: item? }),
+        Ok(item) => Some(Unmet::Requirement { text: text.clone(), item: item?, call: peak(trace, condition).call }),
         Err(partition) => Some(Unmet::Offline(partition)),
     })
+}
+
+fn peak(trace: &ProgramTrace, condition: &Condition) -> Peak {
+    match condition {
+        Condition::PollsWithin(_) => trace.poll_gap_us,
+        Condition::UnhandledAtMost(_) => trace.unhandled,
+        Condition::ParallelAtLeast(_) => trace.parallel,
+        _ => Peak::default(),
+    }
 }
 
 struct State<'a> {
@@ -39,7 +50,7 @@ struct State<'a> {
 
 impl State<'_> {
     fn violation(&self, condition: &Condition) -> Read<Option<String>> {
-        let ProgramTrace { longest_poll_gap: gap, most_unhandled, most_parallel, .. } = *self.trace;
+        let peak = peak(self.trace, condition).value;
         Ok(match condition {
             Condition::AllIn { items, within } | Condition::NoneIn { items, within } => {
                 let (within, is_forbidden) = (self.items(within)?, matches!(condition, Condition::NoneIn { .. }));
@@ -64,9 +75,9 @@ impl State<'_> {
                     records.into_iter().find(|(offset, _)| committed <= Some(*offset)).map(|(_, value)| value)
                 })
             }
-            Condition::PollsWithin(most) => (gap > *most).then(|| gap.as_ms().to_string()),
-            Condition::UnhandledAtMost(most) => (most_unhandled > *most).then(|| most_unhandled.to_string()),
-            Condition::ParallelAtLeast(least) => (most_parallel < *least).then(|| most_parallel.to_string()),
+            Condition::PollsWithin(most) => (peak > most.0).then(|| (peak / 1000).to_string()),
+            Condition::UnhandledAtMost(most) => (peak > *most as u64).then(|| peak.to_string()),
+            Condition::ParallelAtLeast(least) => (peak < *least as u64).then(|| peak.to_string()),
         })
     }
 

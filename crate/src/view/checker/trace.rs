@@ -6,9 +6,9 @@ use bytes::Bytes;
 
 use crate::disk::Slice;
 use crate::lab::Lab;
-use crate::node::{ConsumerRecord, Duration, Instant, TopicPartition};
+use crate::node::{ConsumerRecord, Instant, TopicPartition};
 use crate::record::Batch;
-use crate::runner::{Operation, ProgramNote};
+use crate::runner::{Java, Operation, ProgramNote};
 use crate::sim::{Cause, Event, EventKind, WriteId};
 use crate::view::observer::history::client_of;
 use crate::view::story::sent_bytes;
@@ -33,7 +33,10 @@ pub(super) struct Step {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum StepKind {
-    Handle,
+    /// The step is its end.
+    Handle {
+        called_at: Instant,
+    },
     Write {
         table: String,
         is_delete: bool,
@@ -43,6 +46,7 @@ pub(super) enum StepKind {
     /// `is_first`: it has the sequence number 0 of a partition.
     Produce {
         is_first: bool,
+        has_response: bool,
     },
     CommitOffsets,
     SendOffsets,
@@ -67,6 +71,9 @@ struct Process {
     handled: Vec<RecordId>,
     committed: Vec<RecordId>,
     handling: Vec<(RecordId, Step)>,
+    is_running: bool,
+    /// Of its last poll.
+    poll_line: Option<u32>,
     /// When its last poll returned, unless it is in one.
     polled_at: Option<Instant>,
     /// The line and the records of a commit whose request is still to come.
@@ -79,14 +86,37 @@ struct Process {
     has_committed: bool,
 }
 
+/// The highest value so far, and the call that first reached it.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Peak {
+    pub value: u64,
+    pub call: Option<Call>,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Call {
+    pub at: Instant,
+    pub line: u32,
+}
+
+impl Peak {
+    fn raise(&mut self, value: u64, at: Instant, line: Option<u32>) {
+        if value > self.value {
+            *self = Peak { value, call: line.map(|line| Call { at, line }) };
+        }
+    }
+}
+
 #[derive(Debug, Clone, Default)]
 pub(super) struct ProgramTrace {
     /// Oldest first.
     pub steps: Vec<Step>,
     pub handled: Vec<String>,
-    pub longest_poll_gap: Duration,
-    pub most_unhandled: usize,
-    pub most_parallel: usize,
+    pub poll_gap_us: Peak,
+    pub unhandled: Peak,
+    pub parallel: Peak,
+    /// The exception that an executor's task threw last.
+    pub task_failure: Option<String>,
     /// Its last activity. An empty poll and a repeated commit do not count.
     pub active_at: Instant,
     /// Each instance of the program, with its client.
@@ -101,13 +131,15 @@ fn id_of(record: &ConsumerRecord) -> RecordId {
     (record.partition.clone(), record.offset)
 }
 
-fn starts_sequence(frame: &Bytes) -> bool {
+fn produce_step(frame: &Bytes) -> StepKind {
     let request = RequestFrame::new(frame.slice(4..)).ok().and_then(|request| request.read::<ProduceRequest>());
+    let has_response = request.as_ref().is_some_and(|request| request.acks != 0);
     let mut partitions = request.into_iter().flat_map(|it| it.topic_data).flat_map(|topic| topic.partition_data);
-    partitions.any(|partition| match partition.records {
+    let is_first = partitions.any(|partition| match partition.records {
         Some(Slice::Bytes(bytes)) => Batch::new(bytes).is_ok_and(|batch| batch.base_sequence() == 0),
         _ => false,
-    })
+    });
+    StepKind::Produce { is_first, has_response }
 }
 
 impl Process {
@@ -130,6 +162,18 @@ impl ProgramTrace {
 
     pub fn owners(&self) -> impl Iterator<Item = usize> + '_ {
         self.processes.iter().map(|(owner, _)| *owner)
+    }
+
+    pub fn is_handling(&self) -> bool {
+        self.processes.iter().any(|(_, process)| !process.handling.is_empty())
+    }
+
+    /// The step with a line that occurs most often, and how often, if that is more than `times`.
+    pub fn repeated_step(&self, times: usize) -> Option<(&Step, usize)> {
+        let count =
+            |step: &Step| self.steps.iter().filter(|it| (it.line, &it.items) == (step.line, &step.items)).count();
+        let steps = self.steps.iter().filter(|step| step.line.is_some() && !step.items.is_empty());
+        steps.rev().map(|step| (step, count(step))).max_by_key(|(_, count)| *count).filter(|(_, count)| *count > times)
     }
 
     /// `lab` is right after the event.
@@ -159,9 +203,13 @@ impl ProgramTrace {
                 self.add_requests(process, *owner, event);
             }
             if let Some(at) = process.polled_at {
-                self.longest_poll_gap = self.longest_poll_gap.max(now.since(at));
+                self.poll_gap_us.raise(now.since(at).0, at, process.poll_line);
             }
-            if programs.java(*owner).is_some_and(|java| java.ending().is_some()) {
+            let is_running = programs.java(*owner).is_some_and(Java::is_running);
+            if std::mem::replace(&mut process.is_running, is_running) != is_running {
+                self.active_at = self.active_at.max(now);
+            }
+            if !is_running {
                 *process = Process::default();
             }
         }
@@ -172,7 +220,7 @@ impl ProgramTrace {
         for (id, step) in process.handling.extract_if(.., |(_, step)| step.at <= now) {
             self.handled.extend_from_slice(&step.items);
             self.push(step);
-            process.has_committed = false;
+            (self.active_at, process.has_committed) = (self.active_at.max(now), false);
             if !process.handled.contains(&id) {
                 process.handled.push(id);
             }
@@ -183,17 +231,17 @@ impl ProgramTrace {
     fn add_operation(&mut self, process: &mut Process, operation: &Operation, step: Step) {
         let now = step.at;
         let (kind, item) = match operation {
-            Operation::Poll => return process.polled_at = None,
+            Operation::Poll => return (process.polled_at, process.poll_line) = (None, step.line),
+            Operation::TaskFailed(exception) => return self.task_failure = Some(exception.clone()),
             Operation::Polled(records) => return self.add_polled(process, records, now),
             Operation::CommitOffsets(offsets) => {
                 return process.called_commit = Some((step.line, process.commit(offsets.as_deref())));
             }
             Operation::EndTransaction { commits } => return process.end_transaction = (step.line, *commits),
             Operation::Handle { record, until } => {
-                let step = Step { at: *until, kind: StepKind::Handle, items: vec![text_of(&record.value)], ..step };
-                process.handling.push((id_of(record), step));
-                self.most_parallel = self.most_parallel.max(process.handling.len());
-                return self.active_at = self.active_at.max(*until);
+                let (kind, items) = (StepKind::Handle { called_at: now }, vec![text_of(&record.value)]);
+                self.parallel.raise(process.handling.len() as u64 + 1, now, step.line);
+                return process.handling.push((id_of(record), Step { at: *until, kind, items, ..step }));
             }
             Operation::Send(value) => {
                 process.unsent.push(text_of(value));
@@ -216,7 +264,8 @@ impl ProgramTrace {
                 process.polled.push((id_of(record), text_of(&record.value)));
             }
         }
-        self.most_unhandled = self.most_unhandled.max(process.polled.len().saturating_sub(process.handled.len()));
+        let unhandled = process.polled.len().saturating_sub(process.handled.len());
+        self.unhandled.raise(unhandled as u64, now, process.poll_line);
     }
 
     fn add_requests(&mut self, process: &mut Process, owner: usize, event: &Event) {
@@ -224,9 +273,7 @@ impl ProgramTrace {
             let Some(frame) = sent_bytes(event, Cause { event: event.id, effect: Some(effect) }) else { continue };
             let api = frame.get(4..).and_then(<[u8]>::first_chunk).map(|key| ApiKey(i16::from_be_bytes(*key)));
             let (kind, line, items) = match api {
-                Some(ApiKey::PRODUCE) => {
-                    (StepKind::Produce { is_first: starts_sequence(&frame) }, None, std::mem::take(&mut process.unsent))
-                }
+                Some(ApiKey::PRODUCE) => (produce_step(&frame), None, std::mem::take(&mut process.unsent)),
                 Some(ApiKey::END_TXN) => {
                     let (line, commits) = process.end_transaction;
                     (StepKind::EndTransaction { commits }, line, Vec::new())

@@ -1,4 +1,4 @@
-//! One run of the program under test. It injects the faults, restarts a process that has failed, and decides when the run is over.
+//! One run of the program under test. It injects the faults, and decides when the run is over.
 //!
 //! Every intervention is one that a reader could make, so the run is an ordinary journal.
 
@@ -12,7 +12,7 @@ use crate::experiment::{ClientCommand, Control, NodeCommand};
 use crate::lab::{Action, Lab};
 use crate::message::{Message, message};
 use crate::node::{Duration, GroupState, Instant};
-use crate::runner::Ending;
+use crate::runner::{Ending, Java};
 use crate::sim::{Event, Fault, FrameAction, Replayable, WriteId};
 use crate::view::run::Intervention;
 use crate::view::state::groups;
@@ -26,13 +26,11 @@ pub(super) const DURATION_MAX: Duration = Duration::from_ms(120_000);
 const EVENTS_MAX: u64 = 100_000;
 
 const RESTART_AFTER: Duration = Duration::from_ms(500);
-/// Of processes that have exited with an error.
-const RESTARTS_MAX: usize = 3;
 /// From the cut that loses a response until both ends notice it.
 const CONNECTION_CLOSES_AFTER: Duration = Duration::from_ms(10);
 /// How long a leader runs without its followers before it crashes. They stay in the ISR.
 const FOLLOWERS_LAG_FOR: Duration = Duration::from_ms(300);
-/// Longer than a sleep that stands in for a flush, and shorter than a producer's default timeouts.
+/// Of an outage or a hang. Longer than a sleep that stands in for waiting, and shorter than a client's default timeouts.
 pub(super) const OUTAGE: Duration = Duration::from_ms(20_000);
 
 pub(super) enum Status {
@@ -71,8 +69,6 @@ pub(super) struct Trial {
     pub taken: Vec<Taken>,
     /// The last event before the last fault took effect, and its instant.
     pub before_fault: Option<(u64, Instant)>,
-    /// Why the program last exited with an error.
-    pub exit: Option<Message>,
     exercise: Arc<Exercise>,
     /// How many of `points` have begun.
     begun_points: usize,
@@ -80,9 +76,6 @@ pub(super) struct Trial {
     planned: Vec<(Instant, Control)>,
     /// A fault for a request that is still to be written.
     armed: Option<(WriteId, FrameAction)>,
-    /// The processes whose end has been handled.
-    ended: Vec<usize>,
-    restarts: usize,
     /// Every event up to this instant has happened.
     reached: Instant,
     next_review: Instant,
@@ -99,12 +92,9 @@ impl Trial {
             points: Vec::new(),
             taken: Vec::new(),
             before_fault: None,
-            exit: None,
             begun_points: 0,
             planned: Vec::new(),
             armed: None,
-            ended: Vec::new(),
-            restarts: 0,
             reached: lab.now(),
             next_review: lab.now() + REVIEW_EVERY,
             first_ordinal: lab.next_ordinal(),
@@ -121,8 +111,11 @@ impl Trial {
     /// Whether the starter calls the supplied `handle`, and the program under test does not.
     pub fn ignores_handle(&self) -> bool {
         let program = self.lab.experiment().program_of(&self.exercise.client);
-        let java = self.trace.owners().next().and_then(|owner| self.lab.programs().java(owner));
-        program.is_some_and(|program| !program.kept.is_empty()) && java.is_some_and(|java| !java.handles_records())
+        program.is_some_and(|program| !program.kept.is_empty()) && !self.instances().any(Java::handles_records)
+    }
+
+    pub fn instances(&self) -> impl Iterator<Item = &Java> {
+        self.trace.owners().filter_map(|owner| self.lab.programs().java(owner))
     }
 
     pub fn with_faults(&self, points: Vec<Point>) -> Trial {
@@ -146,13 +139,25 @@ impl Trial {
         } else if control_at == Some(limit) {
             let (at, control) = self.planned.remove(0);
             if self.lab.check_control(&control).is_ok() {
-                self.take(at, Intervention::Control(control.clone()), &Action::Control(control));
+                self.take_control(at, control);
             }
         } else {
             self.next_review = limit + REVIEW_EVERY;
             return self.review();
         }
         Status::Running
+    }
+
+    fn take_control(&mut self, at: Instant, control: Control) {
+        if let Control::Client { command: ClientCommand::Crash, .. }
+        | Control::Node { command: NodeCommand::CutPower, .. } = control
+        {
+            self.before_fault = Some((self.lab.next_ordinal() - 1, at));
+        }
+        if let Control::Client { name, command: ClientCommand::Crash } = &control {
+            self.plan(at + RESTART_AFTER, Control::Client { name: name.clone(), command: ClientCommand::Restart });
+        }
+        self.take(at, Intervention::Control(control.clone()), &Action::Control(control));
     }
 
     fn take(&mut self, at: Instant, intervention: Intervention, action: &Action) {
@@ -169,20 +174,25 @@ impl Trial {
         self.planned.insert(self.planned.partition_point(|(other, _)| *other < at), (at, control));
     }
 
-    fn command(&mut self, at: Instant, owner: usize, command: ClientCommand) {
-        self.plan(at, Control::Client { name: self.lab.experiment().clients[owner].name.clone(), command });
-    }
-
     fn begin_fault(&mut self, point: &Point) {
         let (first, last) = (Instant(point.at.0 - LEAD.0), Instant(point.at.0 - 1));
         self.before_fault = Some((self.lab.next_ordinal() - 1, self.lab.now()));
+        let name = self.lab.experiment().clients[point.owner].name.clone();
+        let crash = Control::Client { name: name.clone(), command: ClientCommand::Crash };
         let request = point.step.as_ref().and_then(|step| step.request);
         let mut arm = |action| self.armed = request.map(|write| (write, action));
         match point.fault {
             ExerciseFault::LostResponse => arm(FrameAction::CutAfter(CONNECTION_CLOSES_AFTER)),
             ExerciseFault::RetriableError => arm(FrameAction::Error(ErrorCode::NOT_ENOUGH_REPLICAS.0)),
             ExerciseFault::Reject => arm(FrameAction::Error(ErrorCode::INVALID_RECORD.0)),
-            ExerciseFault::Crash => self.command(last, point.owner, ClientCommand::Crash),
+            ExerciseFault::Crash => self.plan(last, crash),
+            ExerciseFault::Hang => {
+                let usual = self.lab.programs().processing_time(point.owner).unwrap_or_default();
+                let takes = |time: Duration| Control::ProcessingTime { client: name.clone(), ms: time.as_ms() as u32 };
+                self.plan(first, takes(OUTAGE + OUTAGE));
+                self.plan(first + OUTAGE, takes(usual));
+                self.plan(first + OUTAGE, crash);
+            }
             ExerciseFault::Rebalance => {
                 let (of, experiment) = (self.exercise.client.clone(), self.lab.experiment());
                 let names = (2..).map(|number| format!("{of}{number}"));
@@ -233,39 +243,14 @@ impl Trial {
                 &Action::Fault(Fault::Frame { write, action }),
             );
         }
-        let has_ended = |owner: &usize| self.lab.programs().java(*owner).is_some_and(|java| java.ending().is_some());
-        let ended: Vec<usize> = self.trace.owners().filter(has_ended).collect();
-        let known = std::mem::replace(&mut self.ended, ended.clone());
-        ended.into_iter().filter(|owner| !known.contains(owner)).for_each(|owner| self.on_ended(owner, event));
-    }
-
-    /// If processes can crash in this exercise, a supervisor restarts them.
-    fn on_ended(&mut self, owner: usize, event: &Event) {
-        let Some(java) = self.lab.programs().java(owner) else { return };
-        self.trace.active_at = event.at;
-        let restarts = match java.ending() {
-            Some(Ending::Killed) => {
-                self.before_fault = Some((event.id.ordinal - 1, event.at));
-                true
-            }
-            Some(Ending::Exited { code, .. }) if *code != Some(0) => {
-                (self.exit, self.restarts) = (java.failure(), self.restarts + 1);
-                self.restarts <= RESTARTS_MAX && self.exercise.faults.contains(&ExerciseFault::Crash)
-            }
-            _ => false,
-        };
-        if restarts {
-            self.command(event.at + RESTART_AFTER, owner, ClientCommand::Restart);
-        }
     }
 
     fn check_limits(&self) -> Status {
         let programs = self.lab.programs();
-        let stopped =
-            self.trace.owners().filter_map(|owner| programs.java(owner)).find_map(|java| match java.ending() {
-                Some(Ending::Stopped { .. }) => java.failure(),
-                _ => java.busy_notice().map(|_| message!("check-busy")),
-            });
+        let stopped = self.instances().find_map(|java| match java.ending() {
+            Some(Ending::Stopped { .. }) => java.failure(),
+            _ => java.busy_notice().map(|_| message!("check-busy")),
+        });
         if let Some(why) =
             stopped.or_else(|| programs.failure_messages().last().filter(|_| programs.is_stopped()).cloned())
         {
@@ -284,7 +269,8 @@ impl Trial {
 
     /// A requirement that is not met may still become so, so a run fails only at its time limit.
     fn review(&self) -> Status {
-        let is_idle = self.reached >= self.trace.active_at + IDLE && self.planned.is_empty() && self.is_settled();
+        let is_quiet = self.reached >= self.trace.active_at + IDLE && !self.trace.is_handling();
+        let is_idle = is_quiet && self.planned.is_empty() && self.is_settled();
         let is_over = self.lab.begun().is_some_and(|begun| self.reached >= begun + DURATION_MAX);
         if !is_idle && !is_over {
             return Status::Running;
@@ -309,7 +295,7 @@ impl Trial {
         let is_tested = |name: &str| self.trace.owners().any(|owner| lab.experiment().clients[owner].name == name);
         let open = (0..lab.clients().len()).filter(|client| programs.is_open(*client));
         let members: Vec<String> = open.filter_map(|client| lab.consumer_state(client)?.member_id).collect();
-        let is_running = self.ended.len() < self.trace.owners().count();
+        let is_running = self.instances().any(|java| java.ending().is_none());
         programs.unfinished().iter().all(|program| is_tested(&program.client))
             && groups(lab).iter().filter(|_| is_running).all(|group| {
                 matches!(group.state, GroupState::Stable | GroupState::Empty)

@@ -6,17 +6,21 @@ use serde::Serialize;
 
 use super::points::Point;
 use super::requirements::Unmet;
-use super::trace::{Step, StepKind};
+use super::trace::{Call, Step, StepKind};
 use super::trial::{DURATION_MAX, OUTAGE, Problem, Taken, Trial};
 use crate::experiment::Experiment;
 use crate::experiment::exercise::{ExerciseFault, ITEM};
 use crate::message::{Message, message};
+use crate::runner::Java;
 use crate::sim::ReplayDiverged;
 use crate::spelling::excerpt;
 use crate::view::action::{Entry, TimePosition};
 use crate::view::run::{Intervention, Placement, WarmUp};
 use crate::view::story::since;
 use crate::view::{RunError, UserAction};
+
+/// A line that concerns one item more often than this, in a run without faults, is in an endless loop.
+const REPEATS_MAX: usize = 20;
 
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -37,9 +41,9 @@ pub struct Failure {
     pub(super) problem: Message,
     /// The run's faults, one sentence each.
     pub(super) causes: Vec<Message>,
-    /// Why the program last exited with an error, with its exception.
+    /// Why the program last exited with an error, or else what an executor's task threw.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) exit: Option<Message>,
+    pub(super) exception: Option<Message>,
     #[serde(skip)]
     pub(super) faults: Vec<ExerciseFault>,
     /// The line that the last fault interrupted, or else the last one that concerns the item.
@@ -83,6 +87,7 @@ impl RunCounts {
             ExerciseFault::RetriableError => message!("check-runs-retriable-error", count),
             ExerciseFault::Reject => message!("check-runs-reject", count),
             ExerciseFault::Outage => message!("check-runs-outage", count),
+            ExerciseFault::Hang => message!("check-runs-hang", count),
             ExerciseFault::Failover => message!("check-runs-failover", count),
             ExerciseFault::Rebalance => message!("check-runs-rebalance", count),
         });
@@ -110,35 +115,39 @@ impl Verdict {
 
 impl Failure {
     pub(super) fn of(trial: &Trial, problem: &Problem, experiment: &Arc<Experiment>) -> Result<Failure, RunError> {
-        let item = match problem {
-            Problem::Unmet(Unmet::Requirement { item, .. }) => Some(item.as_str()),
-            _ => None,
+        let (item, peak) = match problem {
+            Problem::Unmet(Unmet::Requirement { item, call, .. }) => (Some(item.as_str()), *call),
+            _ => (None, None),
         };
         let (steps, last_fault) = (&trial.trace.steps, trial.points.last());
+        let repeated = trial.trace.repeated_step(REPEATS_MAX);
         let step = match last_fault {
             Some(point) => [&point.step, &point.previous].into_iter().flatten().find(|step| step.line.is_some()),
-            None => steps.iter().rfind(|step| step.line.is_some() && step.concerns(item)),
+            None => repeated.map(|(step, _)| step),
         };
+        let step = step.or_else(|| steps.iter().rfind(|step| step.line.is_some() && step.concerns(item)));
+        let call = step.and_then(|step| Some(Call { at: step.at, line: step.line? })).or(peak);
         let mut causes: Vec<_> = trial.points.iter().map(|point| cause(point, item)).collect();
         if let [first, second] = causes.as_mut_slice() {
             *second = if first == second { message!("check-again") } else { message!("check-later", cause = *second) };
         } else if causes.is_empty() {
-            let is_ignored = matches!(problem, Problem::Unmet(_)) && trial.ignores_handle();
-            causes.push(if is_ignored { message!("check-no-handle") } else { message!("check-no-fault") });
+            causes.push(match repeated {
+                Some((step, count)) => message!("check-repeats", step = phrase(step, None, false), count),
+                None if matches!(problem, Problem::Unmet(_)) && trial.ignores_handle() => message!("check-no-handle"),
+                None => message!("check-no-fault"),
+            });
         }
         let begun = trial.lab.begun().unwrap_or_default();
-        let at = trial
-            .before_fault
-            .map(|(_, at)| at)
-            .or(step.or(steps.last()).map(|step| step.at))
-            .unwrap_or(trial.trace.active_at);
+        let own = call.map(|call| call.at).or(steps.last().map(|step| step.at)).unwrap_or(trial.trace.active_at);
+        let at = trial.before_fault.map_or(own, |(_, at)| at);
+        let thrown = trial.trace.task_failure.as_ref().map(|exception| message!("check-task-failed", exception));
         let owner = last_fault.map(|point| point.owner).or(trial.trace.owners().next()).unwrap_or(0);
         Ok(Failure {
             problem: describe(problem),
             causes,
-            exit: trial.exit.clone(),
+            exception: trial.instances().find_map(Java::last_error).cloned().or(thrown),
             faults: trial.points.iter().map(|point| point.fault).collect(),
-            line: step.and_then(|step| step.line),
+            line: call.map(|call| call.line),
             actions: journal(trial, experiment)?.iter().map(Entry::to_string).collect(),
             program: trial.lab.experiment().clients[owner].name.clone(),
             us: since(begun, at),
@@ -149,7 +158,7 @@ impl Failure {
 
 fn describe(problem: &Problem) -> Message {
     let describe_unmet = |unmet: &Unmet| match unmet {
-        Unmet::Requirement { text, item } => {
+        Unmet::Requirement { text, item, .. } => {
             let item = excerpt(item);
             Message::translated(text.en.replace(ITEM, &item), text.zh.replace(ITEM, &item))
         }
@@ -169,6 +178,7 @@ fn cause(point: &Point, item: Option<&str>) -> Message {
     // What a crash prevents matters most for the item.
     let mut prevented = point.run.iter().filter(|step| point.fault == ExerciseFault::Crash && step.at >= point.at);
     let step = prevented.find(|step| step.concerns(item)).or(point.step.as_ref());
+    let has_response = step.is_none_or(|step| !matches!(step.kind, StepKind::Produce { has_response: false, .. }));
     let steps = [step, point.previous.as_ref()];
     let is_alone = steps.iter().flatten().all(|step| step.concerns(item) || step.items.is_empty());
     let [step, previous] = steps.map(|step| step.map(|step| phrase(step, item, is_alone)));
@@ -179,7 +189,9 @@ fn cause(point: &Point, item: Option<&str>) -> Message {
         (fault, _, step) => {
             let step = step.unwrap_or_else(produced);
             match fault {
-                ExerciseFault::LostResponse => message!("check-lost-response", step),
+                ExerciseFault::LostResponse if has_response => message!("check-lost-response", step),
+                ExerciseFault::LostResponse => message!("check-connection-closed", step),
+                ExerciseFault::Hang => message!("check-hang", seconds = OUTAGE.as_ms() / 1000),
                 ExerciseFault::RetriableError => message!("check-retriable-error"),
                 ExerciseFault::Reject => message!("check-reject"),
                 ExerciseFault::Outage => message!("check-outage", seconds = OUTAGE.as_ms() / 1000),
@@ -204,7 +216,7 @@ fn phrase(step: &Step, item: Option<&str>, is_alone: bool) -> Message {
     };
     let who = step.line.map_or_else(|| message!("check-the-program"), |line| message!("check-line", line));
     match &step.kind {
-        StepKind::Handle => message!("check-step-handle", who, what),
+        StepKind::Handle { .. } => message!("check-step-handle", who, what),
         StepKind::Write { table, is_delete: false } => message!("check-step-write", who, what, table = excerpt(table)),
         StepKind::Write { table, is_delete: true } => message!("check-step-delete", who, what, table = excerpt(table)),
         StepKind::CommitDatabase => message!("check-step-commit-database", who),

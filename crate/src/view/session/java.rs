@@ -6,7 +6,6 @@ use super::{Session, SessionError};
 use crate::java::{Location, Source, Stream, ThreadState};
 use crate::message::Message;
 use crate::runner::Ending;
-use crate::view::java_editor::JavaCheck;
 use crate::view::observer::Observer;
 use crate::view::story::Stop;
 
@@ -113,10 +112,9 @@ impl Session {
         }))
     }
 
-    /// Of a program at the position, with its client's settings.
-    pub fn check_java(&self, name: &str) -> Option<JavaCheck> {
-        let experiment = self.replay.experiment();
-        Some(JavaCheck::with_config(experiment.java_program(name)?.files.clone(), &experiment.java_config(name)))
+    /// A program at the position as files that javac accepts, with its client's settings.
+    pub fn jvm_files(&self, name: &str) -> Vec<Source> {
+        self.replay.experiment().jvm_files(name).unwrap_or_default()
     }
 
     pub fn find_stop(&self, query: &StopQuery) -> Result<Option<FoundStop>, SessionError> {

@@ -160,7 +160,7 @@ export class StepCode extends LitElement {
 
   #javaProgram(client: Client): TemplateResult {
     const { session, language } = this;
-    const files = session.checkJava(client.name)?.files ?? [];
+    const files = session.jvmFiles(client.name);
     return html`<div class="toolbar">
         ${this.#chooser(client)}
         <button @click=${raises({ do: "open-playground", program: client.name })}>
