@@ -1,7 +1,8 @@
 // Lists the built-in experiments and runs them in any run mode, for the test scripts.
 import { spawn, spawnSync } from "node:child_process";
-import { existsSync, readdirSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { recordedScripts } from "../../www/scripts/recorded-scripts.mjs";
 import { root } from "../../www/scripts/root.mjs";
 import { steplog } from "./binary.mjs";
 
@@ -48,11 +49,8 @@ export const judgedIn = (place) =>
     .filter(({ places, facts }) => places.includes(place) && facts.length > 0)
     .map(({ name }) => name);
 
-/** The recorder runs only scripts, so it takes a lesson in Java from `tests/oracle/scripts`. Returns a path or the name. */
-export function asRecorded(name) {
-  const path = join(root, "tests/oracle/scripts", name, "experiment.toml");
-  return existsSync(path) ? path : name;
-}
+/** What the recorder runs for an experiment: the path of its version with scripts, or else its name. */
+export const asRecorded = (name) => recordedScripts(name) ?? name;
 
 /**
  * An experiment's entry in `steplog list --json`: its nodes, topics and clients with Kafka's keys. A name such as

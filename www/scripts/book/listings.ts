@@ -1,11 +1,12 @@
 // The figures of the book's output listings, which book/listings.toml names. Ours are computed by running the
 // experiment, and Kafka's are read from a recording. A cell without a value fails the build.
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 
 import { FinishedRun, compileCatalog } from "../../pkg/steplog.js";
 import { type Experiments, findExperiment } from "../experiments.js";
+import { recordedScripts } from "../recorded-scripts.mjs";
 import { root } from "../root.mjs";
 import { bilingual, inContext, parseToml } from "../toml-file.js";
 import { cell, recorded } from "./recordings.js";
@@ -67,12 +68,10 @@ export function compareListings(experiments: Experiments, text = readFileSync(jo
   }
 }
 
-/** The programs that ran on Apache Kafka. For a lesson in Java those are the scripts in tests/oracle/scripts. */
+/** The programs that ran on Apache Kafka. */
 function asRecorded(experiments: Experiments, name: string): Uint8Array {
-  const file = join(root, "tests/oracle/scripts", name, "experiment.toml");
-  const [scripts] = existsSync(file)
-    ? compileCatalog({ experiments: [[name, readFileSync(file, "utf8")]], files: [] })
-    : [];
+  const file = recordedScripts(name);
+  const [scripts] = file ? compileCatalog({ experiments: [[name, readFileSync(file, "utf8")]], files: [] }) : [];
   return (scripts ?? findExperiment(experiments, name)).bytes;
 }
 
