@@ -26,6 +26,12 @@ test("a lesson opens before its first step, and the reader causes each step", as
   await expect(lab.element.locator('[data-shape="card 1"]')).toContainText("crashed");
 });
 
+test("a Java program is started first, and its own exit is not the reader's crash", async ({ lab }) => {
+  await lab.open("poison-record");
+  for (const name of ["Send 4 records", "Start Ledger", "Next"]) await lab.button(name).click();
+  await expect(lab.next).toHaveText("Restart Ledger");
+});
+
 test("the link to the scene before the first step opens that scene", async ({ lab, page }) => {
   await lab.open(LESSON);
   const { link } = await lab.status();
