@@ -25,7 +25,7 @@ const CAUSES: Record<string, RegExp> = {
   "retriable-error": /NOT_ENOUGH_REPLICAS/,
   reject: /INVALID_RECORD/,
   outage: /^The broker crashed/,
-  hang: /^`handle` stopped returning/,
+  hang: /^`handle` did not return/,
   failover: /^The leader crashed/,
   rebalance: /the group rebalanced/,
 };

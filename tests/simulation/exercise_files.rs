@@ -68,6 +68,12 @@ fn an_exercise_that_could_not_be_solved_is_refused() {
 }
 
 #[test]
+fn a_fixed_key_needs_a_value() {
+    let message = "`batch.size` has no value to fix: set it in this client's `config`";
+    assert_mistake(&format!("{FILE}fixed = [§\"batch.size\"]"), message);
+}
+
+#[test]
 fn a_fault_of_a_java_client_has_no_boot_time_and_restarts_it_after_its_delay() {
     let fault = format!("{FILE}[[fault]]\nkind = \"kill\"\nclient = \"Billing\"\nat = \"1 s\"\ndelay = \"3 s\"\n");
     assert_mistake(&format!("{fault}boot_ms = §5"), "`boot_ms` applies only to a node. A Java program starts at once");

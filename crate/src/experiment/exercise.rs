@@ -45,9 +45,14 @@ impl ExerciseFault {
         ("rebalance", ExerciseFault::Rebalance),
     ];
 
-    /// Whether it lasts so long, or changes so much, that a run has at most one.
+    /// Whether it changes the cluster or the group so much that a run has at most one.
     pub fn is_once_in_a_run(self) -> bool {
-        matches!(self, Self::Outage | Self::Hang | Self::Failover | Self::Rebalance)
+        matches!(self, Self::Outage | Self::Failover | Self::Rebalance)
+    }
+
+    /// A hang is two faults already: it ends in a crash.
+    pub fn is_paired(self) -> bool {
+        self != Self::Hang
     }
 
     pub fn name(self) -> &'static str {

@@ -74,7 +74,7 @@ export abstract class BlockControls extends LitElement {
       /* The cards are stacked. */
       @media (max-width: 560px) {
         step-still-picture {
-          height: 400px;
+          height: 330px;
         }
       }
       [role="alert"] {

@@ -11,8 +11,19 @@ use crate::script::QueryKind;
 use crate::script::program::{HANDLED, JavaProgram, Program};
 use crate::script::syntax::ParseError;
 
-const DEPENDENT_KEYS: [&str; 10] =
-    ["setup", "classes", "start_at", "stop_at", "endless", "restart_after", "processing", "tables", "fixed", "use"];
+const DEPENDENT_KEYS: [&str; 11] = [
+    "setup",
+    "classes",
+    "start_at",
+    "stop_at",
+    "endless",
+    "restart_after",
+    "processing",
+    "min_poll",
+    "tables",
+    "fixed",
+    "use",
+];
 
 /// `None` if the client has no `java`. `client` is absent if its name or kind is invalid.
 pub(super) fn read<'a>(source: Source<'a>, section: &mut Section<'a>, client: Option<&Client>) -> Option<Program> {
@@ -23,8 +34,9 @@ pub(super) fn read<'a>(source: Source<'a>, section: &mut Section<'a>, client: Op
         );
     let setup = section.given("setup", Section::text);
     let classes = section.given("classes", Section::texts).unwrap_or_default();
-    let mut instant = |key| section.given(key, |section, key| section.duration(key, None)).map(|at| at.value);
-    let (start_at, stop_at) = (instant("start_at").unwrap_or(Duration::ZERO), instant("stop_at"));
+    let mut time = |key| section.given(key, |section, key| section.duration(key, None)).map(|at| at.value);
+    let (start_at, stop_at) = (time("start_at").unwrap_or(Duration::ZERO), time("stop_at"));
+    let min_poll = time("min_poll").unwrap_or(Duration::ZERO);
     let is_endless = section.given("endless", |section, key| section.truth(key, false)).unwrap_or_default();
     let restart_after = section.given("restart_after", Section::one_or_more_durations).unwrap_or_default();
     let processing = section.given("processing", Section::one_or_more_durations).unwrap_or_default();
@@ -78,8 +90,19 @@ pub(super) fn read<'a>(source: Source<'a>, section: &mut Section<'a>, client: Op
     }
     Some(Program {
         kept,
-        ..JavaProgram { files, start_at, stop_at, is_endless, restart_after, processing, producer, tables, fixed }
-            .into_program(&client.name)
+        ..JavaProgram {
+            files,
+            start_at,
+            stop_at,
+            is_endless,
+            restart_after,
+            processing,
+            min_poll,
+            producer,
+            tables,
+            fixed,
+        }
+        .into_program(&client.name)
     })
 }
 

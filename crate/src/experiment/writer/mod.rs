@@ -193,11 +193,23 @@ impl Writer {
     }
 
     fn java(&mut self, program: &JavaProgram) {
-        let JavaProgram { files, start_at, stop_at, is_endless, restart_after, processing, producer, tables, fixed } =
-            program;
+        let JavaProgram {
+            files,
+            start_at,
+            stop_at,
+            is_endless,
+            restart_after,
+            processing,
+            min_poll,
+            producer,
+            tables,
+            fixed,
+        } = program;
         let Some((own, classes)) = files.split_first() else { return };
-        if *start_at > Duration::ZERO {
-            self.text("start_at", &duration(*start_at));
+        for (key, time) in [("start_at", start_at), ("min_poll", min_poll)] {
+            if *time > Duration::ZERO {
+                self.text(key, &duration(*time));
+            }
         }
         stop_at.iter().for_each(|stop_at| self.text("stop_at", &duration(*stop_at)));
         producer.iter().for_each(|producer| self.text("use", producer));

@@ -70,7 +70,7 @@ impl Host for RunHost<'_, '_> {
             return result;
         }
         let mut clients =
-            OwnClients { cx: self.cx, measured: self.state.measured.as_mut(), fixed: &self.program.fixed, line };
+            OwnClients { cx: self.cx, measured: self.state.measured.as_mut(), program: self.program, line };
         self.state.kafka.call(method, &mut arguments, caller, &mut clients).unwrap_or_else(|why| {
             self.failure = Some(Exit::Stopped { why, at: caller.line });
             Data::Null
@@ -88,7 +88,7 @@ pub(super) fn enter(at: Option<Location>, cx: &mut Context<'_>) {
 struct OwnClients<'a, 'b> {
     cx: &'a mut Context<'b>,
     measured: Option<&'a mut MeasuredCalls>,
-    fixed: &'a BTreeMap<String, String>,
+    program: &'a JavaProgram,
     /// Of the call.
     line: Option<u32>,
 }
@@ -102,11 +102,14 @@ impl Clients for OwnClients<'_, '_> {
             // Kafka's default. An experiment's admin client has a shorter one.
             config.entry("request.timeout.ms".to_owned()).or_insert_with(|| "30000".to_owned());
         }
-        config.extend(self.fixed.clone());
+        config.extend(self.program.fixed.clone());
         self.cx.create_client(kind, config)
     }
 
-    fn order(&mut self, client: usize, command: Command) -> CallId {
+    fn order(&mut self, client: usize, mut command: Command) -> CallId {
+        if let Command::Poll { timeout } = &mut command {
+            *timeout = self.program.min_poll.max(*timeout);
+        }
         if let Some(operation) = Operation::of(&command) {
             operation.note(self.line, self.cx);
         }

@@ -22,6 +22,8 @@ pub struct JavaProgram {
     pub(crate) restart_after: Vec<Duration>,
     /// How long the supplied `handle` takes. The times repeat by offset.
     pub(crate) processing: Vec<Duration>,
+    /// A poll that finds no record waits at least this long.
+    pub(crate) min_poll: Duration,
     /// A declared producer without a program, which stands for the first one that it creates.
     pub(crate) producer: Option<String>,
     /// Those of the database that are known from the start.
@@ -40,6 +42,7 @@ impl JavaProgram {
             is_endless: false,
             restart_after: Vec::new(),
             processing: Vec::new(),
+            min_poll: Duration::ZERO,
             producer: None,
             tables: Vec::new(),
             fixed: BTreeMap::new(),

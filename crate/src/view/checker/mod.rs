@@ -132,10 +132,11 @@ impl Checker {
         let all = || self.exercise.faults.iter().flat_map(|fault| points(*fault, &steps));
         match self.trial.points.as_slice() {
             [] => self.untried = all().rev().collect(),
-            [first] => {
+            [first] if first.fault.is_paired() => {
                 let is_repeatable = !first.fault.is_once_in_a_run();
                 let follows = |next: &Point| next.begins() > first.at && (is_repeatable || next.fault != first.fault);
-                self.passed.push((first.clone(), all().filter(follows).collect()));
+                self.passed
+                    .push((first.clone(), all().filter(|next| next.fault.is_paired()).filter(follows).collect()));
             }
             _ => {}
         }

@@ -1,6 +1,6 @@
 //! Evaluates an exercise's requirements on the cluster, the database and the program's trace.
 
-use super::trace::{Call, Peak, ProgramTrace, text_of};
+use super::trace::{Call, Peak, ProgramTrace, Step, StepKind, text_of};
 use crate::experiment::Text;
 use crate::experiment::exercise::{Condition, Items, Requirement};
 use crate::lab::Lab;
@@ -14,7 +14,7 @@ pub(super) enum Unmet {
         text: Text,
         /// The first item or the number that violates it.
         item: String,
-        /// Where that number was reached.
+        /// The call that reached that number, or the last commit.
         call: Option<Call>,
     },
     /// A partition that a requirement reads has no running leader.
@@ -29,7 +29,7 @@ pub(super) fn first_unmet<'a>(
     trace: &ProgramTrace,
 ) -> Option<Unmet> {
     requirements.find_map(|Requirement { condition, text, .. }| match (State { lab, trace }).violation(condition) {
-        Ok(item) => Some(Unmet::Requirement { text: text.clone(), item: item?, call: peak(trace, condition).call }),
+        Ok(item) => Some(Unmet::Requirement { text: text.clone(), item: item?, call: call(trace, condition) }),
         Err(partition) => Some(Unmet::Offline(partition)),
     })
 }
@@ -40,6 +40,15 @@ fn peak(trace: &ProgramTrace, condition: &Condition) -> Peak {
         Condition::UnhandledAtMost(_) => trace.unhandled,
         Condition::ParallelAtLeast(_) => trace.parallel,
         _ => Peak::default(),
+    }
+}
+
+fn call(trace: &ProgramTrace, condition: &Condition) -> Option<Call> {
+    let commits =
+        trace.steps.iter().filter(|step| matches!(step.kind, StepKind::CommitOffsets | StepKind::SendOffsets));
+    match condition {
+        Condition::Committed { .. } => commits.rev().find_map(Step::call),
+        _ => peak(trace, condition).call,
     }
 }
 

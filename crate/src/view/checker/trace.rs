@@ -56,6 +56,10 @@ pub(super) enum StepKind {
 }
 
 impl Step {
+    pub fn call(&self) -> Option<Call> {
+        Some(Call { at: self.at, line: self.line? })
+    }
+
     pub fn concerns(&self, item: Option<&str>) -> bool {
         self.items.iter().any(|own| Some(own.as_str()) == item)
     }

@@ -189,9 +189,9 @@ impl Trial {
             ExerciseFault::Hang => {
                 let usual = self.lab.programs().processing_time(point.owner).unwrap_or_default();
                 let takes = |time: Duration| Control::ProcessingTime { client: name.clone(), ms: time.as_ms() as u32 };
-                self.plan(first, takes(OUTAGE + OUTAGE));
-                self.plan(first + OUTAGE, takes(usual));
-                self.plan(first + OUTAGE, crash);
+                self.plan(last, takes(OUTAGE + OUTAGE));
+                self.plan(Instant(point.at.0 + 1), takes(usual));
+                self.plan(point.at + OUTAGE, crash);
             }
             ExerciseFault::Rebalance => {
                 let (of, experiment) = (self.exercise.client.clone(), self.lab.experiment());

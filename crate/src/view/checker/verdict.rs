@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::points::Point;
 use super::requirements::Unmet;
-use super::trace::{Call, Step, StepKind};
+use super::trace::{Step, StepKind};
 use super::trial::{DURATION_MAX, OUTAGE, Problem, Taken, Trial};
 use crate::experiment::Experiment;
 use crate::experiment::exercise::{ExerciseFault, ITEM};
@@ -115,18 +115,18 @@ impl Verdict {
 
 impl Failure {
     pub(super) fn of(trial: &Trial, problem: &Problem, experiment: &Arc<Experiment>) -> Result<Failure, RunError> {
-        let (item, peak) = match problem {
+        let (item, concerned) = match problem {
             Problem::Unmet(Unmet::Requirement { item, call, .. }) => (Some(item.as_str()), *call),
             _ => (None, None),
         };
         let (steps, last_fault) = (&trial.trace.steps, trial.points.last());
         let repeated = trial.trace.repeated_step(REPEATS_MAX);
-        let step = match last_fault {
-            Some(point) => [&point.step, &point.previous].into_iter().flatten().find(|step| step.line.is_some()),
-            None => repeated.map(|(step, _)| step),
+        let call = match last_fault {
+            Some(point) => [&point.step, &point.previous].into_iter().flatten().find_map(Step::call),
+            None => repeated.and_then(|(step, _)| step.call()),
         };
-        let step = step.or_else(|| steps.iter().rfind(|step| step.line.is_some() && step.concerns(item)));
-        let call = step.and_then(|step| Some(Call { at: step.at, line: step.line? })).or(peak);
+        let call =
+            call.or(concerned).or_else(|| steps.iter().rev().filter(|it| it.concerns(item)).find_map(Step::call));
         let mut causes: Vec<_> = trial.points.iter().map(|point| cause(point, item)).collect();
         if let [first, second] = causes.as_mut_slice() {
             *second = if first == second { message!("check-again") } else { message!("check-later", cause = *second) };
@@ -169,7 +169,7 @@ fn describe(problem: &Problem) -> Message {
         Problem::NoSteps => message!("check-no-steps"),
         Problem::NeverIdle => message!("check-never-idle", seconds = DURATION_MAX.as_ms() / 1000),
         Problem::TooManyEvents(None) => message!("check-too-many-events"),
-        Problem::TooManyEvents(Some(unmet)) => message!("check-unmet-and-spinning", unmet = describe_unmet(unmet)),
+        Problem::TooManyEvents(Some(unmet)) => message!("check-unmet-and-stopped", unmet = describe_unmet(unmet)),
         Problem::Stopped(why) => message!("check-stopped", why),
     }
 }
@@ -179,6 +179,7 @@ fn cause(point: &Point, item: Option<&str>) -> Message {
     let mut prevented = point.run.iter().filter(|step| point.fault == ExerciseFault::Crash && step.at >= point.at);
     let step = prevented.find(|step| step.concerns(item)).or(point.step.as_ref());
     let has_response = step.is_none_or(|step| !matches!(step.kind, StepKind::Produce { has_response: false, .. }));
+    let record = excerpt(step.and_then(|step| step.items.first()).map_or("", String::as_str));
     let steps = [step, point.previous.as_ref()];
     let is_alone = steps.iter().flatten().all(|step| step.concerns(item) || step.items.is_empty());
     let [step, previous] = steps.map(|step| step.map(|step| phrase(step, item, is_alone)));
@@ -191,7 +192,7 @@ fn cause(point: &Point, item: Option<&str>) -> Message {
             match fault {
                 ExerciseFault::LostResponse if has_response => message!("check-lost-response", step),
                 ExerciseFault::LostResponse => message!("check-connection-closed", step),
-                ExerciseFault::Hang => message!("check-hang", seconds = OUTAGE.as_ms() / 1000),
+                ExerciseFault::Hang => message!("check-hang", record, seconds = OUTAGE.as_ms() / 1000),
                 ExerciseFault::RetriableError => message!("check-retriable-error"),
                 ExerciseFault::Reject => message!("check-reject"),
                 ExerciseFault::Outage => message!("check-outage", seconds = OUTAGE.as_ms() / 1000),

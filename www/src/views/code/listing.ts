@@ -33,7 +33,7 @@ export function listing({ label, lines, isJava, current, gutter, note }: Listing
             ${gutter?.(index)}
             <span class="indent">${line.slice(0, line.length - line.trimStart().length)}</span>
             <code>${guard([text, isJava], () => code(index))}</code>
-            ${note(index) ? html`<span class="waiting">${note(index)}</span>` : nothing}
+            ${note(index) ? html`<span class="waiting" title=${note(index) ?? ""}>${note(index)}</span>` : nothing}
           </li>`,
       )}
     </ol>
@@ -122,6 +122,10 @@ export const listingStyles = css`
   }
   .waiting {
     flex: none;
+    max-width: 30%;
+    overflow: hidden;
+    white-space: nowrap;
+    text-overflow: ellipsis;
     margin-inline-start: auto;
     padding-inline-start: 1ch;
     font-family: var(--_sans);
