@@ -1,5 +1,5 @@
 // commitSync() commits the records that the worker has not finished.
-// Problem: order-1 was never billed
+// Problem: order-2 was never billed
 // Faults: crash
 var worker = Executors.newSingleThreadExecutor();
 Future<?> work = null;

@@ -185,7 +185,7 @@ export class StepPlayground extends Viewer<LiveRun> {
       if (!signal.aborted) await goToStart(run, opening, base !== undefined);
       if (signal.aborted) return cancel();
       // A command may need a codec at any time. The first render gets a task of its own.
-      const showsJava = run.state.lesson.isExercise || opening.program !== undefined;
+      const showsJava = this.#programToShow(run, base !== undefined) !== undefined;
       await Promise.all([loadCodecs(), nextTask(), showsJava && PANEL_MODULES.java?.()]);
       if (signal.aborted) return cancel();
       // The banner links to the next challenge, and works without that link.
@@ -202,6 +202,12 @@ export class StepPlayground extends Viewer<LiveRun> {
     }
   }
 
+  /** A run opens on an exercise's program, or on one that the reader has edited or wants to. */
+  #programToShow({ session, journal }: LiveRun, isNew: boolean): string | undefined {
+    const [edited] = journal.flatMap(({ action }) => (action.kind === "program" ? action.client : []));
+    return session.exercise()?.program ?? edited ?? (isNew ? undefined : this.opening.program);
+  }
+
   #show(run: LiveRun, scenario: Scenario, isNew: boolean): void {
     const text = labMessages[this.language];
     const { link, saved } = this.opening;
@@ -214,8 +220,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     const exercise = view && new Exercise(view, run, { changed, checked });
     const rerunsDeclared = exercise !== undefined || (this.opening.isLesson && !isNew);
     this.open = { run, scenario, java: new JavaPrograms(run, changed, rerunsDeclared), exercise };
-    const [edited] = run.journal.flatMap(({ action }) => (action.kind === "program" ? action.client : []));
-    this.shownJava = view?.program ?? edited ?? (isNew ? undefined : this.opening.program);
+    this.shownJava = this.#programToShow(run, isNew);
     if (this.shownJava !== undefined) this.panel = "java";
     else if (this.panel === "java") this.panel = "console";
     this.toggleAttribute("exercise", exercise !== undefined);
