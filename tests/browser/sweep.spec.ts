@@ -16,8 +16,10 @@ const SCREENS = [
 
 const index = new URL("../../www/public/experiments/index.json", import.meta.url);
 const catalog = JSON.parse(readFileSync(index, "utf8")) as Catalog;
-/** The empty playground has no events to move through. */
-const all = catalog.experiments.map(({ name }) => name).filter((name) => name !== "playground-single");
+/** The empty playground has no events to move through, and an exercise always opens as a playground. */
+const all = catalog.experiments.flatMap(({ name, isExercise }) =>
+  isExercise || name === "playground-single" ? [] : name,
+);
 /** Between them, these open on every view, and have the largest cluster, a database and transactions. */
 const SAMPLE = [
   ...["acks-and-failover", "async-and-sync-sends", "batch-anatomy", "compression-ratio", "consumer-groups"],
