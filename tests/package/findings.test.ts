@@ -175,6 +175,45 @@ describe("producers", () => {
     await expectFindings();
   });
 
+  test("a resend with another header is a duplicate, unless only headers distinguish the records", async (t) => {
+    const { cluster, newProducer, expectFindings, log } = await start(t);
+    const producer = await newProducer({ retry: { retries: 0 } });
+    const send = (value: string, trace: string) => producer.send({ topic, messages: [{ value, headers: { trace } }] });
+    async function resend(value: string) {
+      await cluster.inject({ kind: "cut-after", api: "Produce" });
+      await assert.rejects(send(value, "first"));
+      await send(value, "second");
+    }
+    await resend("a");
+    await expectFindings({ kind: "duplicate", severity: "harm", count: 1, offset: 1, lesson: "idempotence-limits" });
+    for (const trace of ["1", "2"]) await send("b", trace);
+    await resend("b");
+    assert.equal(await log(), "aabbbb");
+    await expectFindings({ kind: "duplicate", count: 1 });
+  });
+
+  test("a rejected record is reported until it is sent again, to any topic", async (t) => {
+    const { cluster, newProducer, expectFindings } = await start(t, { topics: [topic, "dead-letters"] });
+    const producer = await newProducer();
+    await cluster.inject({ kind: "error", api: "Produce", error: "INVALID_RECORD" });
+    await assert.rejects(producer.send(records("ab")));
+    await expectFindings({ kind: "rejected", severity: "harm", count: 2, client: "shop", topic });
+    await producer.send({ ...records("a"), topic: "dead-letters" });
+    await expectFindings({ kind: "rejected", count: 1 });
+    await producer.send(records("b"));
+    await expectFindings();
+  });
+
+  test("a retriable error is a rejection once its producer has ended", async (t) => {
+    const { cluster, newProducer, expectFindings } = await start(t);
+    const producer = await newProducer({ retry: { retries: 0 } });
+    await cluster.inject({ kind: "error", api: "Produce", error: "NOT_ENOUGH_REPLICAS" });
+    await assert.rejects(producer.send(records("a")));
+    await expectFindings();
+    await producer.disconnect();
+    await until(() => expectFindings({ kind: "rejected", count: 1 }));
+  });
+
   test("a retry after a later request reorders records", async (t) => {
     const { cluster, newProducer, expectFindings, log } = await start(t);
     const producer = await newProducer();
@@ -244,7 +283,7 @@ describe("groups", () => {
     await member.commit(3);
     member.seek(1);
     await member.receives("abcdbcd");
-    await expectFindings({ kind: "fetched-again", count: 2, group, offset: 1 });
+    await expectFindings({ kind: "fetched-again", severity: "advice", count: 2, group, offset: 1 });
   });
 
   test("after a failed commit, the next member fetches the records again", async (t) => {
@@ -263,13 +302,27 @@ describe("groups", () => {
   test("a member without heartbeats is removed, and its uncommitted records are fetched again", async (t) => {
     const { cluster, newMember, expectFindings } = await start(t);
     await cluster.produce(topic, [..."ab"]);
-    await (await newMember({ heartbeatInterval: SESSION_MS - 1 })).receives("ab");
+    const silent = await newMember({ heartbeatInterval: SESSION_MS - 1 });
+    await silent.receives("ab");
+    await silent.commit(0);
     await cluster.advance(2 * SESSION_MS);
     await (await newMember()).receives("ab");
     await expectFindings(
-      { kind: "member-timed-out", count: 1, client: "shop", group },
+      { kind: "member-timed-out", severity: "harm", count: 1, client: "shop", group },
       { kind: "fetched-again", count: 2, offset: 0 },
     );
+  });
+
+  test("a group that ends without a commit is reported until it commits", async (t) => {
+    const { cluster, newMember, expectFindings } = await start(t);
+    await cluster.produce(topic, "a");
+    const first = await newMember();
+    await first.receives("a");
+    await expectFindings();
+    await first.leave();
+    await expectFindings({ kind: "never-commits", severity: "harm", count: 1, group });
+    await (await newMember()).commit(1);
+    await expectFindings();
   });
 
   test("the fifth replacement of a member is reported as repeated rebalances", async (t) => {
@@ -277,7 +330,7 @@ describe("groups", () => {
     for (let members = 0; members < 5; members++) await (await newMember()).leave();
     await expectFindings();
     await newMember();
-    await expectFindings({ kind: "repeated-rebalances", count: 5, group });
+    await expectFindings({ kind: "repeated-rebalances", severity: "advice", count: 5, group });
   });
 
   test("members may join one after another and fetch uncommitted records again", async (t) => {
@@ -305,6 +358,7 @@ describe("groups", () => {
     await producer.send(records("abc"));
     const next = await newMember();
     await next.receives("abc");
+    await next.commit(3);
     await next.leave();
     // The new leader lacks the deleted topic's records, which are not lost.
     await cluster.restart(1);
@@ -323,6 +377,29 @@ describe("transactions", () => {
     await (await newMember()).receives("a");
     await cluster.advance(22_000);
     await expectFindings({ kind: "open-transaction", count: 1, client: "shop", group, offset: 1 });
+  });
+
+  test("a read_uncommitted group gets aborted records, before or after the abort", async (t) => {
+    const { newProducer, newMember, expectFindings } = await start(t);
+    const producer = await newProducer({ transactionalId: "checkout" });
+    async function write(values: string) {
+      const transaction = await producer.transaction();
+      await transaction.send(records(values));
+      return transaction;
+    }
+    await (await write("a")).commit();
+    await (await write("bc")).abort();
+    const careful = await newMember({ groupId: "careful" });
+    await careful.receives("a");
+    await careful.commit(1);
+    await careful.leave();
+    await expectFindings();
+    const member = await newMember({ readUncommitted: true });
+    const open = await write("d");
+    await member.receives("abcd");
+    await expectFindings({ kind: "aborted-fetched", severity: "harm", count: 2, group, offset: 2 });
+    await open.abort();
+    await expectFindings({ kind: "aborted-fetched", count: 3 });
   });
 
   test("a producer is fenced by the next one with its transactional id", async (t) => {

@@ -31,6 +31,8 @@ pub(crate) struct Status {
     pub faults: Option<Vec<FaultStatus>>,
     /// The new and the changed ones, by index.
     pub findings: Vec<(usize, Finding)>,
+    /// It falls when one is withdrawn.
+    pub finding_count: usize,
     pub stopped: Option<RecordingLimit>,
 }
 
@@ -159,11 +161,17 @@ impl Cluster {
         let all = recorder.findings.all().iter().enumerate();
         let changed = all.filter(|(index, finding)| recorder.reported_findings.get(*index) != Some(finding));
         let findings: Vec<_> = changed.map(|(index, finding)| (index, finding.clone())).collect();
-        if !findings.is_empty() {
+        let finding_count = recorder.findings.all().len();
+        if !findings.is_empty() || finding_count < recorder.reported_findings.len() {
             recorder.reported_findings = recorder.findings.all().to_vec();
         }
-        let status =
-            Status { end_us, faults: (faults != recorder.reported_faults).then(|| faults.clone()), findings, stopped };
+        let status = Status {
+            end_us,
+            faults: (faults != recorder.reported_faults).then(|| faults.clone()),
+            findings,
+            finding_count,
+            stopped,
+        };
         (recorder.reported_at, recorder.reported_faults) = (at, faults);
         let trace_hash = world.trace_hash().value();
         self.record(at, || EntryKind::Status { trace_hash, status: encode(&status).into() });

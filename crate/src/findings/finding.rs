@@ -27,6 +27,20 @@ pub struct Finding {
     pub partition: Option<TopicPartition>,
     pub offset: Option<i64>,
     pub cause: Option<FindingCause>,
+    pub severity: Severity,
+    /// The name of the broker's error.
+    pub error: Option<String>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Severity {
+    /// Records are lost, repeated or held up, or a running client was excluded.
+    Harm,
+    /// A correct application can cause it, as with a restart or a replay.
+    Advice,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,6 +70,12 @@ pub enum FindingKind {
     OneRecordPerRequest,
     /// A limit was exceeded, so findings may be missing. The cause says which, and the count is 1.
     Incomplete,
+    /// Records that a broker rejected, and that were not sent again.
+    Rejected,
+    /// Records of aborted transactions that a group fetched with `read_uncommitted`.
+    AbortedFetched,
+    /// A group has fetched records, and has never committed an offset. The count is 1.
+    NeverCommits,
 }
 
 /// Distinguishes findings of one kind that need different fixes.
@@ -79,13 +99,19 @@ pub enum FindingCause {
     /// A retry or an election concerns records that are no longer tracked.
     TooManyRecords,
     BatchTooLarge,
+    /// The records were sent again with other headers.
+    OtherHeaders,
 }
 
 impl Finding {
     /// One occurrence, without a subject.
     pub(super) fn new(kind: FindingKind, us: i64, event: u64, cause: Option<FindingCause>) -> Finding {
+        use FindingKind::{FetchedAgain, Incomplete, OneRecordPerRequest, RepeatedRebalances};
+        let is_advice = matches!(kind, FetchedAgain | RepeatedRebalances | OneRecordPerRequest | Incomplete);
         Finding {
             kind,
+            severity: if is_advice { Severity::Advice } else { Severity::Harm },
+            error: None,
             us,
             event,
             count: 1,
@@ -98,6 +124,20 @@ impl Finding {
         }
     }
 
+    fn has_subject_of(&self, other: &Finding) -> bool {
+        (self.kind, self.cause, self.severity) == (other.kind, other.cause, other.severity)
+            && (&self.client, &self.group, &self.partition) == (&other.client, &other.group, &other.partition)
+            && self.error == other.error
+    }
+
+    /// Undoes [`Finding::merge_into`], because a later event has disproved it.
+    pub(super) fn withdraw_from(&self, list: &mut Vec<Finding>) {
+        list.retain_mut(|known| {
+            known.count = known.count.saturating_sub(if known.has_subject_of(self) { self.count } else { 0 });
+            known.count > 0
+        });
+    }
+
     /// Adds its count to the finding with the same subject, or appends it. A count of 0 is no finding.
     pub(super) fn merge_into(self, list: &mut Vec<Finding>) {
         if self.count == 0 {
@@ -105,9 +145,7 @@ impl Finding {
         }
         let mut of_kind = 0;
         for known in list.iter_mut().filter(|known| known.kind == self.kind) {
-            if (&known.client, &known.group, &known.partition, known.cause)
-                == (&self.client, &self.group, &self.partition, self.cause)
-            {
+            if known.has_subject_of(&self) {
                 if self.kind != FindingKind::Incomplete {
                     known.count = known.count.saturating_add(self.count);
                 }

@@ -1,8 +1,9 @@
 //! Members that time out, and groups that rebalance repeatedly.
 
 use super::burst::Burst;
-use super::{Context, Finding, FindingCause, FindingKind};
+use super::{Context, Finding, FindingCause, FindingKind, Severity};
 use crate::experiment::ClientKind;
+use crate::gateway::real_client::RealClient;
 use crate::node::{Duration, GroupState, Note, RemovalReason, TopicPartition};
 use crate::ordered::BTreeMap;
 
@@ -32,10 +33,14 @@ struct Member {
     partitions: Vec<TopicPartition>,
 }
 
+fn client_of<'a>(cx: &Context<'a>, member_id: &str) -> Option<&'a RealClient> {
+    let mut clients = cx.lab.frame_observers().flat_map(|frames| frames.clients());
+    clients.find(|client| client.member_id.as_deref() == Some(member_id))
+}
+
 /// `None` unless the member was removed for a timeout that it did not intend.
 pub(super) fn timeout_of(cx: &Context<'_>, member_id: &str, reason: RemovalReason) -> Option<FindingCause> {
-    let mut clients = cx.lab.frame_observers().flat_map(|frames| frames.clients());
-    let member = clients.find(|client| client.member_id.as_deref() == Some(member_id));
+    let member = client_of(cx, member_id);
     match reason {
         _ if member.is_some_and(|member| member.has_closed_without_leaving()) => None,
         RemovalReason::SessionTimeout => Some(FindingCause::SessionTimeout),
@@ -66,7 +71,17 @@ impl Groups {
                 group.rebalances_with_same_members = 0;
                 let client = Some(group.members.remove(member_id)?.client_id);
                 let (group, cause) = (Some(id.clone()), Some(timeout_of(cx, member_id, *reason)?));
-                cx.report(Finding { client, group, cause, ..cx.finding(FindingKind::MemberTimedOut, None, 1) });
+                // A process that is killed, as in a restart, cannot leave its group.
+                let has_exited = client_of(cx, member_id).is_some_and(|member| member.has_exited);
+                let is_restart = has_exited && cause != Some(FindingCause::PollTimeout);
+                let severity = if is_restart { Severity::Advice } else { Severity::Harm };
+                cx.report(Finding {
+                    client,
+                    group,
+                    cause,
+                    severity,
+                    ..cx.finding(FindingKind::MemberTimedOut, None, 1)
+                });
             }
             Note::GroupStateChanged { group, state: GroupState::Dead, .. } => _ = self.0.remove(group),
             Note::GroupStateChanged { group, state: GroupState::Stable, generation } => {

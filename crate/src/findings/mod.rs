@@ -2,20 +2,26 @@
 //!
 //! docs/test/findings.md states each rule and its threshold.
 
+mod aborted;
 mod batching;
 mod burst;
+mod commits;
 mod finding;
 mod groups;
 mod ranges;
 mod reads;
+mod rejections;
 mod transactions;
 mod writes;
 
-pub use finding::{Finding, FindingCause, FindingKind};
+pub use finding::{Finding, FindingCause, FindingKind, Severity};
 
+use self::aborted::Aborted;
 use self::batching::Batching;
+use self::commits::Commits;
 use self::groups::Groups;
 use self::reads::Reads;
+use self::rejections::Rejections;
 use self::transactions::Transactions;
 use self::writes::Writes;
 use crate::broker::replica::Partition;
@@ -39,6 +45,9 @@ pub(crate) struct Findings {
     reads: Reads,
     groups: Groups,
     transactions: Transactions,
+    rejections: Rejections,
+    aborted: Aborted,
+    commits: Commits,
 }
 
 impl Findings {
@@ -61,7 +70,12 @@ impl Findings {
             self.reads.observe(cx, note, &self.groups);
             self.groups.observe(cx, note);
             self.transactions.observe(cx, note);
+            self.rejections.observe(cx, note);
+            self.aborted.observe(cx, note, &self.writes);
+            self.commits.observe(cx, note);
         }
+        self.rejections.report_due(cx);
+        self.commits.report_due(cx);
         self.transactions.check_blocked_readers(cx, &self.writes);
     }
 
@@ -88,6 +102,7 @@ impl Findings {
             self.writes.forget(&topic.name);
             self.reads.forget(&topic.name);
             self.transactions.forget(&topic.name);
+            self.aborted.forget(&topic.name);
         }
     }
 }
@@ -118,6 +133,16 @@ impl<'a> Context<'a> {
 
     fn report(&mut self, finding: Finding) {
         finding.merge_into(self.list);
+    }
+
+    fn withdraw(&mut self, finding: &Finding) {
+        finding.withdraw_from(self.list);
+    }
+
+    /// The event concerns records that are no longer tracked.
+    fn report_incomplete(&mut self) {
+        let cause = Some(FindingCause::TooManyRecords);
+        self.report(Finding { cause, ..self.finding(FindingKind::Incomplete, None, 1) });
     }
 
     /// `None` unless this process is a broker that leads the partition.

@@ -4,11 +4,11 @@ use std::ops::Range;
 
 use super::groups::{Groups, timeout_of};
 use super::ranges::Ranges;
-use super::{ClientKey, Context, Finding, FindingCause, FindingKind};
+use super::{ClientKey, Context, Finding, FindingCause, FindingKind, Severity};
 use crate::node::{Note, Observation, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::record::MARKER_BYTES;
-use crate::wire::ApiKey;
+use crate::wire::{ApiKey, ErrorCode};
 
 #[derive(Default)]
 pub(super) struct Reads(BTreeMap<TopicPartition, PartitionReads>);
@@ -36,6 +36,8 @@ struct Progress {
     checked: i64,
     /// Why fetched records were left uncommitted. Without a cause, they may only have been prefetched.
     interruption: Option<FindingCause>,
+    /// The commit that failed was that of a member which the group had removed.
+    was_removed: bool,
     /// The previous reader, and the uncommitted offsets that its successor has fetched again without a known cause.
     handover: Option<(ClientKey, Ranges)>,
 }
@@ -62,9 +64,10 @@ impl Reads {
                 progress.fetch((cx.process, *client), offsets);
                 progress.check_skip(cx, groups, group, partition, &reads.exempt);
             }
-            Note::Observed(Observation::CommitFailed { client, group, partition, offset }) => {
+            Note::Observed(Observation::CommitFailed { client, group, partition, offset, error_code }) => {
                 let (client, reads) = ((cx.process, *client), self.0.get_mut(partition)?);
                 let progress = reads.groups.get_mut(group)?;
+                progress.was_removed = ErrorCode(*error_code) == ErrorCode::UNKNOWN_MEMBER_ID;
                 if progress.reader == Some(client) {
                     progress.interrupt(FindingCause::CommitFailed);
                 }
@@ -77,6 +80,7 @@ impl Reads {
                     partition: Some(partition.clone()),
                     offset: repeated.first(),
                     cause: Some(FindingCause::CommitFailed),
+                    severity: progress.severity(),
                     ..cx.finding(FindingKind::FetchedAgain, progress.reader, repeated.count())
                 });
             }
@@ -171,7 +175,13 @@ impl Progress {
 
     fn commit(&mut self, offset: i64) {
         self.committed = self.reader.and(self.committed).max(Some(offset));
-        self.interruption = None;
+        (self.interruption, self.was_removed) = (None, false);
+    }
+
+    /// Of records that are fetched again. Any rebalance can make a commit fail, but only a member that is too slow is
+    /// removed while it still works.
+    fn severity(&self) -> Severity {
+        if self.was_removed { Severity::Harm } else { Severity::Advice }
     }
 
     fn interrupt(&mut self, cause: FindingCause) {
@@ -199,6 +209,7 @@ impl Progress {
                 partition: Some(partition.clone()),
                 offset: self.fetched.first().max(Some(offsets.start)),
                 cause: self.interruption,
+                severity: self.severity(),
                 ..cx.finding(FindingKind::FetchedAgain, Some(client), count)
             });
         }

@@ -37,7 +37,9 @@ struct Batch {
     records: Ranges,
     acks: i16,
     is_idempotent: bool,
-    is_transactional: bool,
+    /// Its producer id, if it is in a transaction.
+    transaction: Option<i64>,
+    has_other_headers: bool,
     /// Another batch has some of its records.
     is_repeated: bool,
     is_acknowledged: bool,
@@ -91,16 +93,11 @@ impl Batch {
     }
 }
 
-/// The event concerns a batch that was forgotten.
-fn report_incomplete(cx: &mut Context<'_>) {
-    cx.report(Finding { cause: Some(FindingCause::TooManyRecords), ..cx.finding(FindingKind::Incomplete, None, 1) });
-}
-
 impl Writes {
     pub fn observe(&mut self, cx: &mut Context<'_>) {
         if let (EventKind::Handled { input: Input::Bytes { .. }, .. }, Some(cause)) = (&cx.event.what, cx.event.cause) {
             if cause.event.ordinal <= self.forgotten_sent && cx.event.notes().any(is_produce) {
-                report_incomplete(cx);
+                cx.report_incomplete();
             }
             let first = self.batches.partition_point(|batch| batch.sent < cause.event.ordinal);
             let request = self.batches.range_mut(first..).take_while(|batch| batch.sent == cause.event.ordinal);
@@ -130,9 +127,17 @@ impl Writes {
 
     /// The real client whose batch starts at this offset.
     pub fn writer_at(&self, partition: &TopicPartition, offset: i64) -> Option<ClientKey> {
+        Some(self.batch_at(partition, offset)?.client)
+    }
+
+    /// The producer id of a real client's transactional batch that starts at this offset.
+    pub fn transaction_at(&self, partition: &TopicPartition, offset: i64) -> Option<i64> {
+        self.batch_at(partition, offset)?.transaction
+    }
+
+    fn batch_at(&self, partition: &TopicPartition, offset: i64) -> Option<&Batch> {
         let mut in_log = self.indexes_in(partition).map(|index| &self.batches[index]).filter(|batch| batch.is_in_log());
-        let batch = in_log.rfind(|batch| batch.base_offset <= offset)?;
-        (batch.base_offset == offset).then_some(batch.client)
+        in_log.rfind(|batch| batch.base_offset <= offset).filter(|batch| batch.base_offset == offset)
     }
 
     /// Of the partition's batches, oldest first.
@@ -160,7 +165,8 @@ impl Writes {
             records: Ranges::default(),
             acks: *acks,
             is_idempotent: *producer_id >= 0,
-            is_transactional: *is_transactional,
+            transaction: is_transactional.then_some(*producer_id),
+            has_other_headers: records.iter().any(|record| record.has_other_headers),
             is_repeated: records.iter().any(|record| record.is_retry),
             is_acknowledged: false,
             state: State::Sent,
@@ -187,7 +193,7 @@ impl Writes {
         let batch = self.batches.pop_front()?;
         (self.forgotten, self.forgotten_sent) = (self.forgotten + 1, batch.sent);
         if batch.is_repeated && batch.state == State::Appended {
-            report_incomplete(cx);
+            cx.report_incomplete();
         }
         self.positions.remove(&(batch.client.0, batch.id));
         if let Some(partition) = self.partitions.get_mut(&batch.partition) {
@@ -249,12 +255,13 @@ impl Writes {
         let newest = self.partitions.get_mut(&batch.partition)?.newest.entry(batch.client).or_default();
         let newest = std::mem::replace(newest, batch.records.last()?.max(*newest));
         // An application sends the records of an aborted transaction again on purpose.
-        if batch.is_repeated && !batch.is_transactional {
+        if batch.is_repeated && batch.transaction.is_none() {
             if batch.records.first() <= self.forgotten_records.get(&batch.client.0).copied() {
-                report_incomplete(cx);
+                cx.report_incomplete();
             }
             let new = self.records_only_in(batch, |other| other.state == State::Committed);
-            let cause = batch.is_idempotent.then_some(FindingCause::NewSequence);
+            let cause = batch.has_other_headers.then_some(FindingCause::OtherHeaders);
+            let cause = cause.or(batch.is_idempotent.then_some(FindingCause::NewSequence));
             batch.report(cx, FindingKind::Duplicate, batch.records.count() - new.count(), cause);
             batch.report(cx, FindingKind::Reordered, new.count_in(0..newest), cause);
         }
@@ -266,7 +273,7 @@ impl Writes {
         let Some(attempt) =
             self.positions.get(&(cx.process, id)).map(|position| &self.batches[position - self.forgotten])
         else {
-            report_incomplete(cx);
+            cx.report_incomplete();
             return None;
         };
         // The response to an idempotent retry acknowledges the batch that an earlier attempt appended.
@@ -291,7 +298,7 @@ impl Writes {
                 && leader.log.leader_epochs().epoch_for_offset(offset) != Some(epoch)
         };
         if partition.forgotten.is_some_and(is_truncated) {
-            report_incomplete(cx);
+            cx.report_incomplete();
         }
         let was_truncated = |batch: &Batch| batch.is_in_log() && is_truncated((batch.base_offset, batch.leader_epoch));
         let truncated: Vec<usize> =

@@ -43,7 +43,19 @@ pub enum Observation {
     Acquired { client: usize, partition: TopicPartition, records: u32, newest: Vec<ConsumerRecord> },
     /// One partition of an OffsetCommit response, with an error.
     #[non_exhaustive]
-    CommitFailed { client: usize, group: String, partition: TopicPartition, offset: i64 },
+    CommitFailed { client: usize, group: String, partition: TopicPartition, offset: i64, error_code: i16 },
+    /// One partition of a Produce response, with an error.
+    #[non_exhaustive]
+    Rejected {
+        client: usize,
+        partition: TopicPartition,
+        error_code: i16,
+        /// A producer normally retries it by itself.
+        is_retriable: bool,
+        /// For each record, a hash of its key and value.
+        #[serde(skip)]
+        payloads: Vec<u64>,
+    },
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,6 +65,11 @@ pub struct ObservedRecord {
     /// it goes to another partition.
     pub id: u64,
     pub is_retry: bool,
+    /// A retry whose first attempt had other headers.
+    pub(crate) has_other_headers: bool,
+    /// A hash of its key and value.
+    #[serde(skip)]
+    pub(crate) payload: u64,
     pub(crate) timestamp: i64,
     /// The first bytes; likewise of the value.
     pub key: Option<Bytes>,

@@ -33,6 +33,7 @@ export function examine(engine: EmbeddedCluster): Examination {
     else
       result.findings.push({
         kind: finding.kind,
+        severity: finding.severity,
         ...text,
         count: finding.count,
         elapsed: finding.us / 1000,

@@ -219,7 +219,12 @@ export interface Finding {
     | "repeated-rebalances"
     | "open-transaction"
     | "producer-fenced"
-    | "one-record-per-request";
+    | "one-record-per-request"
+    | "rejected"
+    | "aborted-fetched"
+    | "never-commits";
+  /** A correct application can cause `"advice"`, as with a restart or a replay. */
+  severity: "harm" | "advice";
   title: string;
   detail: string;
   /** The name of the lesson that explains it, for `steplog explain`. */

@@ -5,7 +5,7 @@ import { html, nothing, type TemplateResult } from "lit";
 import type { Finding } from "../engine/index.js";
 import { seconds } from "../format.js";
 import { raises } from "../lab/commands.js";
-import { describeFinding, inReadingOrder, noFindings } from "../messages/findings.js";
+import { describeFinding, inReadingOrder, noFindings, severityLabel } from "../messages/findings.js";
 import type { Language } from "../messages/language.js";
 import { liveMessages } from "../messages/live.js";
 import { experimentUrl } from "../site/location.js";
@@ -20,7 +20,7 @@ export function findingsPanel({ recording: { findings }, state }: RecordedRun, l
       <button title=${text.seek} @click=${raises({ do: "seek", us })}>
         <b>${title}</b> <time>${seconds(us)}</time>
       </button>
-      <p>${detail}</p>
+      <p><i>${severityLabel(finding, language)}</i> ${detail}</p>
       ${lesson ? html`<a href=${experimentUrl(lesson, language)} target="_blank">${text.lesson}</a>` : nothing}
     </li>`;
   };

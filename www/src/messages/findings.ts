@@ -3,7 +3,7 @@
 import type { Finding } from "../engine/index.js";
 import type { Language } from "./language.js";
 
-interface Facts extends Pick<Finding, "count" | "offset" | "cause" | "transactionalId"> {
+interface Facts extends Pick<Finding, "count" | "offset" | "cause" | "transactionalId" | "error"> {
   client: string;
   group: string;
   /** For example `orders-0`. */
@@ -61,9 +61,11 @@ function limitOf(cause: Facts["cause"]): Record<Language, { evidence: string; ad
 }
 
 const retryAdviceEn = ({ cause }: Facts): string =>
-  cause === "new-sequence"
-    ? "Idempotence did not apply, because the retry had another partition, producer id or epoch. Give records keys, leave retries to the producer, and wait for the first acknowledgement of each partition before sending more."
-    : "Enable idempotence (enable.idempotence=true; in kafkajs, idempotent: true).";
+  cause === "other-headers"
+    ? "The application probably sent them again itself, and idempotence does not cover that. Leave retries to an idempotent producer, or let consumers discard copies by an id that stays the same."
+    : cause === "new-sequence"
+      ? "Idempotence did not apply, because the retry had another partition, producer id or epoch. Give records keys, leave retries to the producer, and wait for the first acknowledgement of each partition before sending more."
+      : "Enable idempotence (enable.idempotence=true; in kafkajs, idempotent: true).";
 
 const en: Texts = {
   lost: ({ count, client, partition, offset, cause }) => ({
@@ -76,7 +78,7 @@ const en: Texts = {
   }),
   duplicate: (facts) => ({
     title: `${counted(facts.count, "record")} possibly duplicated by a retry`,
-    evidence: `${facts.client} sent records after a failed request, with the key, value and headers of ones that were already written. The first extra copy is at offset ${facts.offset} of ${facts.partition}.`,
+    evidence: `${facts.client} sent records after a failed request, with the ${facts.cause === "other-headers" ? "key and value" : "key, value and headers"} of ones that were already written. The first extra copy is at offset ${facts.offset} of ${facts.partition}.`,
     advice: retryAdviceEn(facts),
   }),
   reordered: (facts) => ({
@@ -137,13 +139,31 @@ const en: Texts = {
     evidence: `${client} sent ${count} Produce requests back to back, each with one record.`,
     advice: "Send several records in one call, or send asynchronously with a higher linger.ms.",
   }),
+  rejected: ({ count, client, partition, error }) => ({
+    title: `${counted(count, "record")} rejected and never sent again`,
+    evidence: `The leader of ${partition} responded to ${client} with ${error}, and no later request had the same key and value.`,
+    advice: "Check the result of every send. Retry the record, move it to another topic, or make the operation fail.",
+  }),
+  "aborted-fetched": ({ count, group, partition, offset }) => ({
+    title: `${counted(count, "aborted record")} delivered`,
+    evidence: `Group ${group} fetched offset ${offset} of ${partition} with read_uncommitted, and that record's transaction was aborted.`,
+    advice: "Set isolation.level=read_committed (in kafkajs, readUncommitted: false).",
+  }),
+  "never-commits": ({ group }) => ({
+    title: "A group never commits",
+    evidence: `Group ${group} fetched records, but committed no offset within 60 s, or before its consumer ended. After a restart it repeats or skips records.`,
+    advice:
+      "Commit after processing, or enable auto-commit and close the consumer. Ignore this if you store offsets elsewhere.",
+  }),
   incomplete: ({ cause }) => ({ title: "The findings are incomplete", ...limitOf(cause).en }),
 };
 
 const retryAdviceZh = ({ cause }: Facts): string =>
-  cause === "new-sequence"
-    ? "重发时分区、生产者 ID 或纪元已经改变，幂等没有生效。请为消息设置 key，让生产者自己重试，并等每个分区的第一个批次确认后再继续发送。"
-    : "请开启幂等（enable.idempotence=true；kafkajs 中为 idempotent: true）。";
+  cause === "other-headers"
+    ? "这很可能是应用自己重发的，幂等对此无效。请把重试交给幂等生产者，或者让消费者按不变的业务 ID 去重。"
+    : cause === "new-sequence"
+      ? "重发时分区、生产者 ID 或纪元已经改变，幂等没有生效。请为消息设置 key，让生产者自己重试，并等每个分区的第一个批次确认后再继续发送。"
+      : "请开启幂等（enable.idempotence=true；kafkajs 中为 idempotent: true）。";
 
 const zh: Texts = {
   lost: ({ count, client, partition, offset, cause }) => ({
@@ -156,7 +176,7 @@ const zh: Texts = {
   }),
   duplicate: (facts) => ({
     title: `重试可能导致 ${facts.count} 条消息重复`,
-    evidence: `${facts.client} 在请求失败后发送的消息，与已写入日志的消息有相同的 key、value 和 header。第一个这样的批次在 ${facts.partition} 的位移 ${facts.offset}。`,
+    evidence: `${facts.client} 在请求失败后发送的消息，与已写入日志的消息有相同的 ${facts.cause === "other-headers" ? "key 和 value" : "key、value 和 header"}。第一个这样的批次在 ${facts.partition} 的位移 ${facts.offset}。`,
     advice: retryAdviceZh(facts),
   }),
   reordered: (facts) => ({
@@ -211,6 +231,21 @@ const zh: Texts = {
     evidence: `${client} 不间断地发送了 ${count} 个 Produce 请求，每个只有一条消息。`,
     advice: "请在一次调用中发送多条消息，或者异步发送并调大 linger.ms。",
   }),
+  rejected: ({ count, client, partition, error }) => ({
+    title: `${count} 条消息被拒绝后没有再发送`,
+    evidence: `${partition} 的 leader 向 ${client} 返回了 ${error}，此后的请求中再没有出现相同的 key 和 value。`,
+    advice: "请检查每次发送的结果：重试这条消息、把它转入其他 topic，或者让这次操作失败。",
+  }),
+  "aborted-fetched": ({ count, group, partition, offset }) => ({
+    title: `${count} 条已中止的消息被投递`,
+    evidence: `消费组 ${group} 以 read_uncommitted 拉取了 ${partition} 的位移 ${offset}，而这条消息所在的事务被中止了。`,
+    advice: "请设置 isolation.level=read_committed（kafkajs 中为 readUncommitted: false）。",
+  }),
+  "never-commits": ({ group }) => ({
+    title: "消费组从不提交位移",
+    evidence: `消费组 ${group} 拉取了消息，但在 60 秒内或消费者结束前没有提交过位移。重启后它会重复或跳过消息。`,
+    advice: "请在处理之后提交，或者开启自动提交并在退出前关闭消费者。如果位移保存在别处，可以忽略这一条。",
+  }),
   incomplete: ({ cause }) => ({ title: "检查不完整", ...limitOf(cause).zh }),
 };
 
@@ -220,7 +255,7 @@ const languages = {
 };
 
 function lessonOf({ kind, cause }: Finding): string {
-  if (cause === "new-sequence") return "idempotence-limits";
+  if (cause === "new-sequence" || cause === "other-headers") return "idempotence-limits";
   return {
     lost: cause === "acks-one" ? "acks-and-failover" : "unclean-leader-election",
     duplicate: "idempotent-producer",
@@ -232,6 +267,9 @@ function lessonOf({ kind, cause }: Finding): string {
     "open-transaction": "transaction-timeout",
     "producer-fenced": "zombie-fencing",
     "one-record-per-request": "async-and-sync-sends",
+    rejected: "large-records",
+    "aborted-fetched": "isolation-level",
+    "never-commits": "at-least-once",
     incomplete: "",
   }[kind];
 }
@@ -253,9 +291,16 @@ export function describeFinding(
   return { title: name ? `${title} (${name})` : title, detail: evidence + space + advice, lesson: lessonOf(finding) };
 }
 
-/** By time, after any that says that the list is incomplete. */
+/** Any that says that the list is incomplete, then harm, then advice. Each by time. */
 export function inReadingOrder(findings: Finding[]): Finding[] {
-  return findings.toSorted((a, b) => Number(b.kind === "incomplete") - Number(a.kind === "incomplete") || a.us - b.us);
+  const rank = ({ kind, severity }: Finding): number => (kind === "incomplete" ? 0 : severity === "harm" ? 1 : 2);
+  return findings.toSorted((a, b) => rank(a) - rank(b) || a.us - b.us);
+}
+
+/** Empty for the one that says that the list is incomplete. */
+export function severityLabel({ kind, severity }: Finding, language: Language): string {
+  const labels = { harm: { en: "Harm", zh: "有害" }, advice: { en: "Advice", zh: "建议" } };
+  return kind === "incomplete" ? "" : labels[severity][language];
 }
 
 /** Counts the findings, and says if more may be missing. */
@@ -268,6 +313,6 @@ export function findingsHeading(findings: Finding[], language: Language): string
 }
 
 export const noFindings: Record<Language, string> = {
-  en: "No findings. Findings come from requests and responses alone. They cannot see whether the application processed what it fetched or handled a rejected send, records lost with acks=0, or effects outside Kafka.",
-  zh: "未发现问题。检查只依据请求和响应，看不到应用是否处理了拉取到的消息、是否处理了发送失败，也看不到 acks=0 丢失的消息和 Kafka 之外的操作。",
+  en: "No findings. Findings come from requests and responses alone. They cannot see whether the application processed what it fetched, records lost with acks=0, or effects outside Kafka.",
+  zh: "未发现问题。检查只依据请求和响应，看不到应用是否处理了拉取到的消息，也看不到 acks=0 丢失的消息和 Kafka 之外的操作。",
 };

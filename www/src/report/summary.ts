@@ -3,7 +3,7 @@
 import type { Finding } from "../engine/index.js";
 import { escape } from "../escape-html.js";
 import { seconds } from "../format.js";
-import { describeFinding, findingsHeading, inReadingOrder, noFindings } from "../messages/findings.js";
+import { describeFinding, findingsHeading, inReadingOrder, noFindings, severityLabel } from "../messages/findings.js";
 import type { Language } from "../messages/language.js";
 import { liveMessages } from "../messages/live.js";
 
@@ -11,7 +11,7 @@ export function summaryHtml(title: string, findings: Finding[], language: Langua
   const text = liveMessages[language];
   const items = inReadingOrder(findings).map((finding) => {
     const { title, detail } = describeFinding(finding, language);
-    return `<li><b>${escape(title)}</b> <time>${seconds(finding.us)}</time><p>${escape(detail)}</p></li>`;
+    return `<li><b>${escape(title)}</b> <time>${seconds(finding.us)}</time><p><i>${severityLabel(finding, language)}</i> ${escape(detail)}</p></li>`;
   });
   return `<main id="summary">
 <h1>${title}</h1>

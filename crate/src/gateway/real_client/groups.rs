@@ -41,6 +41,7 @@ impl FrameObserver {
                         group: group_id.clone(),
                         partition,
                         offset,
+                        error_code: result.error_code,
                     }));
                 }
             }

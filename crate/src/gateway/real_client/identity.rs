@@ -41,7 +41,7 @@ pub(crate) struct RealClient {
     pub error: Option<(ApiKey, ErrorCode)>,
     pub connections: Vec<ConnId>,
     /// It has closed its last connection itself.
-    pub(super) has_exited: bool,
+    pub has_exited: bool,
     /// A static member and Kafka Streams send no LeaveGroup when they close.
     stays_in_group: bool,
     /// Its last Fetch continued a session. The Java consumer ends its sessions when it closes.

@@ -62,9 +62,29 @@ impl Sequence {
     }
 }
 
+/// Hashes of a record.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Content {
+    /// Of its key and value.
+    pub payload: u64,
+    /// Of those, its topic and its headers.
+    whole: u64,
+}
+
+impl Content {
+    pub fn of(topic: &str, record: &Record<'_>) -> Content {
+        let mut hash = TraceHash::default();
+        [record.key, record.value].into_iter().for_each(|part| hash.bytes(part.unwrap_or_default()));
+        let payload = hash.value();
+        let headers = record.headers().flat_map(|(name, value)| [name, value.unwrap_or_default()]);
+        std::iter::once(topic.as_bytes()).chain(headers).for_each(|part| hash.bytes(part));
+        Content { payload, whole: hash.value() }
+    }
+}
+
 #[derive(Clone, Copy)]
 pub(super) struct SentRecord {
-    pub content: u64,
+    pub content: Content,
     pub id: u64,
     /// To the views, a retry to another partition is another send.
     pub call: CallId,
@@ -83,7 +103,7 @@ pub(super) struct Attempt {
 }
 
 impl Attempt {
-    pub fn starts_with(&self, content: u64) -> bool {
+    pub fn starts_with(&self, content: Content) -> bool {
         self.records.first().is_some_and(|first| first.content == content)
     }
 
@@ -115,7 +135,7 @@ pub(super) struct Unacknowledged {
 #[derive(Clone, Default)]
 pub(super) struct Retries {
     /// By content and id.
-    unacknowledged: BTreeMap<(u64, u64), Unacknowledged>,
+    unacknowledged: BTreeMap<(Content, u64), Unacknowledged>,
     pub next_expiry: Option<Instant>,
     /// When each producer id was assigned, if a record was unacknowledged then.
     successors: BTreeMap<i64, Instant>,
@@ -124,13 +144,15 @@ pub(super) struct Retries {
     /// How many records have entered `recent`.
     remembered_count: u64,
     /// For each content in `recent`, that count after its newest record.
-    newest_by_content: BTreeMap<u64, u64>,
+    newest_by_content: BTreeMap<Content, u64>,
     /// Of the last record that left `recent`, and of the last before it on another connection.
     forgotten: [Option<Origin>; 2],
     /// The last request that failed, until a retry shows that the producer keeps the partition.
     failure: Option<Origin>,
     /// Then equal content is evidence of a retry only after a failure in the same partition.
     has_equal_records: bool,
+    /// Then only headers distinguish its records, so one with other headers is no retry.
+    has_equal_payloads: bool,
     /// A retry may have gone unrecognized.
     pub has_forgotten: bool,
 }
@@ -145,6 +167,8 @@ impl Retries {
     pub fn remember(&mut self, record: SentRecord, origin: Origin) {
         self.remembered_count += 1;
         let equal = self.newest_by_content.insert(record.content, self.remembered_count);
+        let mut compared = self.recent.iter().take(COMPARED_RECORDS as usize).map(|(other, _)| other.content.payload);
+        self.has_equal_payloads = self.has_equal_payloads || compared.any(|other| other == record.content.payload);
         self.has_equal_records |= equal.is_some_and(|count| self.remembered_count - count <= COMPARED_RECORDS);
         if self.recent.len() == RECENT_RECORDS
             && let Some((evicted, oldest)) = self.recent.pop_back()
@@ -159,12 +183,12 @@ impl Retries {
     }
 
     /// The position in `recent` of the newest record with this content.
-    fn recent_index(&self, content: u64) -> Option<usize> {
+    fn recent_index(&self, content: Content) -> Option<usize> {
         self.newest_by_content.get(&content).map(|count| (self.remembered_count - count) as usize)
     }
 
     /// The equal record that went to another broker at the time of the failed request.
-    pub fn sent_beside_failure(&self, content: u64, new: Origin) -> Option<SentRecord> {
+    pub fn sent_beside_failure(&self, content: Content, new: Origin) -> Option<SentRecord> {
         let failure = self.failure.filter(|failure| {
             !self.has_equal_records && failure.client == new.client && new.sent_at < failure.sent_at + RETRY_WINDOW
         })?;
@@ -173,23 +197,33 @@ impl Retries {
     }
 
     /// Whether `new`, whose first record has this content, repeats a batch that is in flight.
-    pub fn repeats(&self, old: &Attempt, new: &Attempt, content: u64) -> bool {
+    pub fn repeats(&self, old: &Attempt, new: &Attempt, content: Content) -> bool {
         let has_timed_out =
             old.origin.client == new.origin.client && old.origin.sent_at + REQUEST_TIMEOUT_MIN <= new.origin.sent_at;
         let is_next_batch = old.sequence.is_some() && old.partition == new.partition;
-        old.starts_with(content)
+        let is_similar = !self.has_equal_payloads
+            && old.partition.topic == new.partition.topic
+            && old.records.first().is_some_and(|first| first.content.payload == content.payload);
+        (old.starts_with(content) || is_similar)
             && (old.has_sequence_of(new) || (has_timed_out && !self.has_equal_records && !is_next_batch))
     }
 
     /// The record that the next one of `attempt` retries.
-    pub fn take(&mut self, content: u64, attempt: &Attempt) -> Option<Unacknowledged> {
+    pub fn take(&mut self, content: Content, attempt: &Attempt) -> Option<Unacknowledged> {
         let sequence = attempt.sequence_at(attempt.records.len());
         let is_exact = |earlier: &Unacknowledged| {
             sequence.is_some() && (earlier.sequence, &earlier.partition) == (sequence, &attempt.partition)
         };
         let equal = || self.unacknowledged.range((content, 0)..=(content, u64::MAX));
         let exact = sequence.and_then(|_| equal().find(|(_, earlier)| is_exact(earlier)));
-        let key = *exact.or_else(|| equal().find(|(_, earlier)| self.may_resend(attempt, earlier)))?.0;
+        // An application's own resend may get a new trace id.
+        let with_other_headers = || {
+            let [first, last] = [0, u64::MAX].map(|bound| (Content { whole: bound, ..content }, bound));
+            let mut similar = self.unacknowledged.range(first..=last).take_while(|_| !self.has_equal_payloads);
+            similar.find(|(_, old)| old.partition.topic == attempt.partition.topic && self.may_resend(attempt, old))
+        };
+        let resent = || equal().find(|(_, earlier)| self.may_resend(attempt, earlier));
+        let key = *exact.or_else(resent).or_else(with_other_headers)?.0;
         let earlier = self.unacknowledged.remove(&key)?;
         if earlier.sequence.is_some() && !is_exact(&earlier) {
             self.unacknowledged.insert(key, Unacknowledged { is_resent: true, is_pending: false, ..earlier.clone() });
@@ -271,13 +305,4 @@ impl Retries {
     fn remove_all(&mut self, matches: &dyn Fn(&Unacknowledged) -> bool) {
         self.unacknowledged.retain(|_, failed| !matches(failed));
     }
-}
-
-pub(super) fn content_hash(topic: &str, record: &Record<'_>) -> u64 {
-    let mut hash = TraceHash::default();
-    let headers = record.headers().flat_map(|(name, value)| [Some(name), value]);
-    for part in [Some(topic.as_bytes()), record.key, record.value].into_iter().chain(headers) {
-        hash.bytes(part.unwrap_or_default());
-    }
-    hash.value()
 }

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 
-use super::retries::{Attempt, Origin, Retries, SentRecord, Sequence, Unacknowledged, content_hash};
+use super::retries::{Attempt, Content, Origin, Retries, SentRecord, Sequence, Unacknowledged};
 use super::{Exchange, FrameObserver, ObserverLimit, batches, for_each_record, kept};
 use crate::node::{CallId, ConnId, Instant, Note, Observation, ObservedRecord, Outbox, TopicPartition};
 use crate::record::Batch;
@@ -81,7 +81,19 @@ impl FrameObserver {
                 if !error.is_error() {
                     out.note(Note::BatchCompleted { batch, base_offset: result.base_offset });
                     self.sends.acknowledge(attempt);
-                } else if error.is_retriable() || of_sequence.contains(&error) {
+                    continue;
+                }
+                let is_retriable = error.is_retriable() || of_sequence.contains(&error);
+                let (client, payloads) = (attempt.origin.client, attempt.records.iter().map(|it| it.content.payload));
+                let (error_code, payloads) = (error.0, payloads.collect());
+                out.note(Note::Observed(Observation::Rejected {
+                    client,
+                    partition,
+                    error_code,
+                    is_retriable,
+                    payloads,
+                }));
+                if is_retriable {
                     self.sends.retries.await_retry(attempt, error, out.at().now.mono);
                 } else {
                     out.note(Note::BatchFailed { batch, error_code: error.0 });
@@ -123,18 +135,19 @@ impl Sends {
     fn send(&mut self, mut attempt: Attempt, records: &Batch<Bytes>, acks: i16, out: &mut Outbox<'_>) -> Attempt {
         let (mut observed, mut moved, mut retried_batch) = (Vec::new(), Vec::new(), None);
         let is_read = for_each_record(records, &mut |record| {
-            let content = content_hash(&attempt.partition.topic, &record);
+            let content = Content::of(&attempt.partition.topic, &record);
             if observed.is_empty() {
                 self.detect_timeout(content, &attempt, out);
             }
             let id = self.call_count;
             self.call_count += 1;
             let mut sent = SentRecord { content, id, call: CallId(id) };
+            let mut has_other_headers = false;
             if let Some(earlier) = self.retries.take(content, &attempt) {
                 if retried_batch.replace(earlier.batch) != Some(earlier.batch) {
                     out.note(Note::BatchRetried { batch: earlier.batch, attempt: 1, error_code: earlier.error.0 });
                 }
-                sent.id = earlier.record.id;
+                (sent.id, has_other_headers) = (earlier.record.id, earlier.record.content != content);
                 if earlier.partition == attempt.partition {
                     sent.call = earlier.record.call;
                 } else if earlier.is_pending {
@@ -152,6 +165,8 @@ impl Sends {
             observed.push(ObservedRecord {
                 id: sent.id,
                 is_retry: sent.id != id,
+                has_other_headers,
+                payload: content.payload,
                 timestamp: record.timestamp,
                 key: kept(record.key),
                 value: kept(record.value),
@@ -179,7 +194,7 @@ impl Sends {
     }
 
     /// If a batch repeats one that has not failed, the producer has given that one up. `content` is its first record's.
-    fn detect_timeout(&mut self, content: u64, new: &Attempt, out: &mut Outbox<'_>) {
+    fn detect_timeout(&mut self, content: Content, new: &Attempt, out: &mut Outbox<'_>) {
         let in_flight = self.in_flight.iter().position(|old| self.retries.repeats(old, new, content));
         let old = in_flight.and_then(|index| self.in_flight.remove(index)).or_else(|| {
             self.acknowledged

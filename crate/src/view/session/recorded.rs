@@ -88,7 +88,7 @@ impl Recorded {
         Some(())
     }
 
-    fn update(&mut self, Status { end_us, faults, findings, stopped }: Status) {
+    fn update(&mut self, Status { end_us, faults, findings, finding_count, stopped }: Status) {
         let info = &mut self.info;
         (info.end_us, self.has_status) = (end_us, true);
         info.stop_message = stopped.map(|limit| limit.to_message());
@@ -105,6 +105,7 @@ impl Recorded {
             }
             info.faults = faults;
         }
+        info.findings.truncate(finding_count);
         for (index, finding) in findings {
             match info.findings.get_mut(index) {
                 Some(known) => *known = finding,

@@ -1,0 +1,90 @@
+//! Records of aborted transactions that a group fetches, before or after the abort, because it is `read_uncommitted`.
+
+use super::ranges::Ranges;
+use super::writes::Writes;
+use super::{ClientKey, Context, Finding, FindingKind};
+use crate::node::{Note, Observation, TopicPartition};
+use crate::ordered::BTreeMap;
+
+#[derive(Default)]
+pub(super) struct Aborted(BTreeMap<TopicPartition, Offsets>);
+
+#[derive(Default)]
+struct Offsets {
+    /// Of each open transaction, by producer id.
+    open: BTreeMap<i64, Ranges>,
+    aborted: Ranges,
+    /// Of each `read_uncommitted` group, with the client that fetched last.
+    fetched: BTreeMap<String, (ClientKey, Ranges)>,
+}
+
+impl Aborted {
+    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note, writes: &Writes) -> Option<()> {
+        match note {
+            Note::Appended { partition, base_offset, last_offset, .. } => {
+                cx.led_by(cx.process, partition)?;
+                let producer_id = writes.transaction_at(partition, *base_offset)?;
+                let open = self.0.entry(partition.clone()).or_default().open.entry(producer_id).or_default();
+                open.insert(*base_offset..last_offset + 1);
+            }
+            Note::Observed(Observation::Fetched {
+                client,
+                group: Some(group),
+                partition,
+                fetch_offset,
+                next_offset,
+                is_read_committed: false,
+                ..
+            }) => {
+                let (Offsets { aborted, fetched, .. }, client) = (self.0.get_mut(partition)?, (cx.process, *client));
+                let (reader, fetched) = fetched.entry(group.clone()).or_insert((client, Ranges::default()));
+                let mut new = Ranges::of(*fetch_offset..*next_offset);
+                new.subtract(fetched);
+                report(cx, partition, group, client, &new, aborted);
+                fetched.insert(*fetch_offset..*next_offset);
+                *reader = client;
+            }
+            Note::TransactionStateChanged { state, producer_id, .. } if state.starts_with("Prepare") => {
+                for (partition, Offsets { open, aborted, fetched }) in &mut self.0 {
+                    let Some(ended) = open.remove(producer_id).filter(|_| state != "PrepareCommit") else { continue };
+                    ended.within(0..i64::MAX).for_each(|range| aborted.insert(range));
+                    for (group, (reader, fetched)) in &*fetched {
+                        report(cx, partition, group, *reader, &ended, fetched);
+                    }
+                }
+            }
+            // Other records get the offsets that the new leader lacks.
+            Note::BecameLeader { partition, .. } => {
+                let Offsets { open, aborted, fetched } = self.0.get_mut(partition)?;
+                let log_end = cx.led_by(cx.process, partition)?.log.log_end_offset();
+                let all = open.values_mut().chain([aborted]).chain(fetched.values_mut().map(|(_, ranges)| ranges));
+                all.for_each(|ranges| ranges.remove(log_end..i64::MAX));
+            }
+            _ => {}
+        }
+        Some(())
+    }
+
+    pub fn forget(&mut self, topic: &str) {
+        self.0.retain(|partition, _| partition.topic != topic);
+    }
+}
+
+/// Reports the offsets that are in both.
+fn report(
+    cx: &mut Context<'_>,
+    partition: &TopicPartition,
+    group: &str,
+    reader: ClientKey,
+    new: &Ranges,
+    all: &Ranges,
+) {
+    for range in new.within(0..i64::MAX).flat_map(|range| all.within(range)) {
+        cx.report(Finding {
+            group: Some(group.to_owned()),
+            partition: Some(partition.clone()),
+            offset: Some(range.start),
+            ..cx.finding(FindingKind::AbortedFetched, Some(reader), range.end - range.start)
+        });
+    }
+}

@@ -1,0 +1,61 @@
+//! Groups whose members fetch records, and never commit an offset.
+
+use super::{ClientKey, Context, Finding, FindingKind};
+use crate::node::{Duration, GroupState, Instant, Note, Observation};
+use crate::ordered::{BTreeMap, BTreeSet};
+
+/// Twice the commit interval of Kafka Streams.
+const FIRST_COMMIT_WITHIN: Duration = Duration::from_ms(60_000);
+
+#[derive(Default)]
+pub(super) struct Commits {
+    /// The groups that have committed, or tried to.
+    committing: BTreeSet<String>,
+    /// The others that have fetched a record.
+    uncommitted: BTreeMap<String, Uncommitted>,
+}
+
+struct Uncommitted {
+    finding: Finding,
+    /// The member that fetched first.
+    reader: ClientKey,
+    /// `None` once it is reported.
+    due: Option<Instant>,
+}
+
+impl Commits {
+    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note) -> Option<()> {
+        match note {
+            Note::Observed(Observation::Fetched { client, group: Some(group), records: 1.., .. })
+                if !self.committing.contains(group) && !self.uncommitted.contains_key(group) =>
+            {
+                // A consumer that assigns partitions itself usually keeps its own offsets.
+                cx.lab.real_client(cx.process, *client)?.member_id.as_ref()?;
+                let (reader, due) = ((cx.process, *client), Some(cx.event.at + FIRST_COMMIT_WITHIN));
+                let finding =
+                    Finding { group: Some(group.clone()), ..cx.finding(FindingKind::NeverCommits, Some(reader), 1) };
+                self.uncommitted.insert(group.clone(), Uncommitted { finding, reader, due });
+            }
+            Note::OffsetCommitted { group, .. } | Note::Observed(Observation::CommitFailed { group, .. })
+                if !self.committing.contains(group) =>
+            {
+                self.committing.insert(group.clone());
+                cx.withdraw(&self.uncommitted.remove(group)?.finding);
+            }
+            Note::GroupStateChanged { group, state: GroupState::Empty, .. } => {
+                *self.uncommitted.get_mut(group)?.due.as_mut()? = cx.event.at;
+            }
+            _ => {}
+        }
+        Some(())
+    }
+
+    pub fn report_due(&mut self, cx: &mut Context<'_>) {
+        for Uncommitted { finding, reader: (process, client), due } in self.uncommitted.values_mut() {
+            let has_exited = || cx.lab.real_client(*process, *client).is_some_and(|client| client.has_exited);
+            if due.take_if(|due| *due <= cx.event.at || has_exited()).is_some() {
+                cx.report(finding.clone());
+            }
+        }
+    }
+}

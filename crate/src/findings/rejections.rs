@@ -1,0 +1,86 @@
+//! Records that a broker has rejected, and that no client has sent again, to any topic.
+
+use super::{ClientKey, Context, Finding, FindingKind};
+use crate::node::{Duration, Instant, Note, Observation, ObservedRecord, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::wire::ErrorCode;
+
+const RECORDS_MAX: usize = 32_768;
+/// The Java producer's default `delivery.timeout.ms`.
+const RETRIES_END_AFTER: Duration = Duration::from_ms(120_000);
+/// After these the records may be in the log.
+const NO_REJECTIONS: [ErrorCode; 3] =
+    [ErrorCode::REQUEST_TIMED_OUT, ErrorCode::NOT_ENOUGH_REPLICAS_AFTER_APPEND, ErrorCode::DUPLICATE_SEQUENCE_NUMBER];
+
+/// By client, partition and error code.
+#[derive(Default)]
+pub(super) struct Rejections(BTreeMap<(ClientKey, TopicPartition, i16), Rejected>);
+
+struct Rejected {
+    /// Its count is how many of the records are reported.
+    finding: Finding,
+    /// How many records have each key and value.
+    payloads: BTreeMap<u64, u32>,
+    /// Until then, a connected producer may still retry them. `None` if all are reported.
+    due: Option<Instant>,
+}
+
+impl Rejections {
+    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note) -> Option<()> {
+        match note {
+            Note::Observed(Observation::Batch { records, .. }) => {
+                self.0.retain(|_, rejected| {
+                    rejected.remove(cx, records);
+                    !rejected.payloads.is_empty()
+                });
+            }
+            Note::Observed(Observation::Rejected { client, partition, error_code, is_retriable, payloads }) => {
+                let (error, client) = (ErrorCode(*error_code), (cx.process, *client));
+                // A transaction with a rejected batch cannot commit, so its application notices.
+                if NO_REJECTIONS.contains(&error) || cx.lab.real_client(client.0, client.1)?.transactional_id.is_some()
+                {
+                    return None;
+                }
+                if self.0.values().map(|rejected| rejected.payloads.len()).sum::<usize>() > RECORDS_MAX {
+                    cx.report_incomplete();
+                    return None;
+                }
+                let rejected = self.0.entry((client, partition.clone(), error.0)).or_insert_with(|| Rejected {
+                    finding: Finding {
+                        partition: Some(partition.clone()),
+                        error: Some(error.name().to_owned()),
+                        ..cx.finding(FindingKind::Rejected, Some(client), 0)
+                    },
+                    payloads: BTreeMap::new(),
+                    due: None,
+                });
+                payloads.iter().for_each(|payload| *rejected.payloads.entry(*payload).or_default() += 1);
+                rejected.due = Some(if *is_retriable { cx.event.at + RETRIES_END_AFTER } else { cx.event.at });
+            }
+            _ => {}
+        }
+        Some(())
+    }
+
+    pub fn report_due(&mut self, cx: &mut Context<'_>) {
+        for (((process, client), ..), rejected) in &mut self.0 {
+            let has_exited = || cx.lab.real_client(*process, *client).is_some_and(|client| client.has_exited);
+            if rejected.due.take_if(|due| *due <= cx.event.at || has_exited()).is_some() {
+                let reported = std::mem::replace(&mut rejected.finding.count, rejected.payloads.values().sum());
+                cx.report(Finding { count: rejected.finding.count - reported, ..rejected.finding.clone() });
+            }
+        }
+    }
+}
+
+impl Rejected {
+    /// These records are being sent.
+    fn remove(&mut self, cx: &mut Context<'_>, records: &[ObservedRecord]) {
+        let resent: u32 = records.iter().filter_map(|record| self.payloads.remove(&record.payload)).sum();
+        let count = resent.min(self.finding.count);
+        if count > 0 {
+            self.finding.count -= count;
+            cx.withdraw(&Finding { count, ..self.finding.clone() });
+        }
+    }
+}
