@@ -23,7 +23,10 @@ for (let count = has("many-clients") ? 100 : 0; count > 0; count--) {
   await admin.connect();
   await admin.disconnect();
 }
-for (const value of ["a", "b", "c"]) await producer.send({ topic: "orders", messages: [{ value }] });
+for (const value of ["a", "b", "c"]) {
+  const sent = producer.send({ topic: "orders", acks: has("acks-1") ? 1 : -1, messages: [{ value }] });
+  await (has("ignores-errors") ? sent.catch(() => {}) : sent);
+}
 await producer.disconnect();
 
 if (has("fenced")) {

@@ -4,6 +4,7 @@ import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 
+import { loadEngine } from "../../www/src/bin/experiment.ts";
 import { planFaults } from "../../www/src/bin/sweep/plan.ts";
 import { isWindows } from "../support/platform.mjs";
 import { expect, test } from "./fixtures.ts";
@@ -16,6 +17,65 @@ async function sweep(options: string, ...nodeArgs: string[]) {
   const args = ["sweep", "--topic", "orders:1", ...options.split(" "), "--", process.execPath, ...nodeArgs];
   return { directory, ...(await steplog(directory, ...args)) };
 }
+
+const BILLING = join(import.meta.dirname, "sweep-billing.mjs");
+
+async function sweepBilling(options: string[], ...nodeArgs: string[]) {
+  const directory = newDirectory();
+  const parts = ["setup", "check"].flatMap((part) => [`--${part}`, `"${process.execPath}" "${BILLING}" ${part}`]);
+  const args = ["sweep", "--topic", "orders:1", ...parts, ...options, "--", process.execPath, BILLING, ...nodeArgs];
+  return { directory, ...(await steplog(directory, ...args)) };
+}
+
+const failures = (json: string): unknown[] =>
+  (JSON.parse(json) as { runs: Record<string, unknown>[] }).runs.flatMap(({ passed, fault, checkOutput }) =>
+    passed ? [] : [[fault, checkOutput]],
+  );
+
+test("a crash after a commit convicts a consumer that commits first", async () => {
+  const options = ["--faults", "crash", "--runs", "2", "--json", "--junit", "out/junit.xml"];
+  const { status, stdout, stderr, directory } = await sweepBilling(options, "commit-first");
+  expect(failures(stdout)).toEqual([["crash-after api=OffsetCommit", "order-1 was billed 0 times <&>"]]);
+  expect(stderr).toContain("The check exited with 1.\n  | order-1 was billed 0 times");
+  expect(stderr).toMatch(
+    /Repeat: npx steplog sweep --topic orders:1 --setup .* --only .crash-after api=OffsetCommit. -- /,
+  );
+  expect(status).toBe(1);
+  const xml = readFileSync(join(directory, "out/junit.xml"), "utf8");
+  expect(xml).toContain('tests="3" failures="1" errors="0" skipped="0"');
+  expect(xml).toMatch(/name="crash-after api=OffsetCommit"[^>]*><failure [^<]*0 times &lt;&amp;&gt;/);
+});
+
+test("a crash before a commit convicts a service that is not idempotent, and --only makes just that run", async () => {
+  const options = ["--only", "crash-before api=OffsetCommit skip=1", "--service", "--idle", "1", "--json"];
+  const { status, stdout } = await sweepBilling(options, "not-idempotent", "service");
+  expect(failures(stdout)).toEqual([["crash-before api=OffsetCommit skip=1", "order-2 was billed 2 times <&>"]]);
+  expect([status, JSON.parse(stdout).runs.length]).toEqual([1, 1]);
+});
+
+test("a correct consumer survives crashes, a refused commit and a second instance", async () => {
+  const options = ["--faults", "crash,reject,rebalance,failover", "--runs", "4", "--idle", "1"];
+  const { status, stdout, stderr } = await sweepBilling(options, "correct");
+  for (const fault of ["crash-after", "crash-before", "reject", "rebalance"])
+    expect(stderr).toContain(`] ${fault} api=`);
+  expect(stdout).toMatch(/^`failover` applies to none of .*\n0 of 4 faults made the check fail\.\nLeft out 4/);
+  expect(status).toBe(0);
+});
+
+test("a failover loses a record with acks=1, and none with acks=all", async () => {
+  const [one, all] = [
+    await sweep("--faults failover --runs 1", PRODUCER, "acks-1"),
+    await sweep("--faults failover --runs 1", PRODUCER, "idempotent"),
+  ];
+  expect(one).toMatchObject({ status: 1, stdout: expect.stringMatching(/^failover api=Produce\n {2}lost: /) });
+  expect(all).toMatchObject({ status: 0, stdout: expect.stringMatching(/^0 of 1 fault/) });
+});
+
+test("a rejected record fails a producer that ignores the error, and not one that exits with it", async () => {
+  const ignoring = await sweep("--faults reject --runs 1", PRODUCER, "ignores-errors");
+  expect(ignoring).toMatchObject({ status: 1, stdout: expect.stringMatching(/^reject api=Produce\n {2}rejected: /) });
+  expect(await sweep("--faults reject --runs 1", PRODUCER)).toMatchObject({ status: 0 });
+});
 
 test("a sweep finds the duplicates of kafkajs without idempotence", async () => {
   const { status, stdout, directory } = await sweep("--runs 4", PRODUCER);
@@ -68,6 +128,11 @@ test("a command that cannot be swept gives exit code 2", async () => {
     ["--runs 1", ["-e", "console.log('why'); process.exitCode = 7"], "but it exited with 7\nwhy"],
     ["--timeout 1", ["-e", "setInterval(() => {}, 1000)"], "did not end within 1 s"],
     ["--runs 1", ["-e", "0"], "sent no request"],
+    ["--faults crash,crush", [PRODUCER], "--faults crush: expected request, crash"],
+    ["--faults failover --brokers 1", [PRODUCER], "needs a follower"],
+    ["--only crash", [PRODUCER], "expected a fault that a sweep has printed"],
+    ["--setup absent", [PRODUCER], "--setup exited with"],
+    ["--check absent", [PRODUCER], "--check must succeed without a fault"],
     ["--api produce", [PRODUCER], "(did you mean `Produce`?)"],
     ["--api Fetch", [PRODUCER], "the command sent only ApiVersions, Metadata, Produce"],
   ];
@@ -113,9 +178,9 @@ for (const signal of ["SIGINT", "SIGQUIT"] as const)
   });
 
 test("the plan has each fault once, and a frequent API does not use up the budget", () => {
-  const plan = planFaults(new Map(Object.entries({ Metadata: 1, Produce: 1_001, JoinGroup: 1, OffsetCommit: 1 }))).map(
-    ({ text }) => text,
-  );
+  loadEngine();
+  const requests = new Map(Object.entries({ Metadata: 1, Produce: 1_001, JoinGroup: 1, OffsetCommit: 1 }));
+  const plan = planFaults(["request"], requests).map(({ text }) => text);
   expect([plan.length, new Set(plan).size]).toEqual([3_010, 3_010]);
   const points = ["Produce", "Produce skip=500", "Produce skip=1000", "OffsetCommit", "JoinGroup", "Metadata"];
   expect(plan.slice(0, 12)).toEqual(expect.arrayContaining(points.map((point) => `cut-after api=${point}`)));

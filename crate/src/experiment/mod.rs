@@ -19,6 +19,7 @@ mod control;
 pub(crate) mod copy;
 pub(crate) mod exercise;
 mod fault;
+pub(crate) mod fault_points;
 pub(crate) mod java;
 mod lesson;
 pub(crate) mod reader;

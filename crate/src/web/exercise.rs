@@ -1,13 +1,28 @@
-//! Exercises: their texts, and the checker.
+//! Exercises: their texts, the checker, and its choice of points, which the sweep shares.
 
 use serde::Serialize;
 use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use super::{Result, Session, deadline_after, to_js};
+use crate::experiment::exercise::ExerciseFault;
+use crate::experiment::fault_points;
 use crate::message::{Argument, Message, message};
 use crate::view::checker::{self, CheckError, Verdict};
 use crate::view::session::ExerciseView;
+
+/// The names of the APIs at which this kind of fault is injected.
+#[wasm_bindgen(js_name = faultApis)]
+pub fn fault_apis(kind: &str) -> Vec<String> {
+    let faults = ExerciseFault::ALL.into_iter().filter(|(name, _)| *name == kind);
+    faults.flat_map(|(_, fault)| fault.apis()).map(|api| api.name().to_owned()).collect()
+}
+
+/// The order in which to try `count` points.
+#[wasm_bindgen(js_name = spreadPoints)]
+pub fn spread_points(count: usize) -> Vec<usize> {
+    fault_points::spread(count, count)
+}
 
 #[wasm_bindgen]
 pub struct Checker(checker::Checker);

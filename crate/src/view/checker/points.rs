@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use super::trace::{Step, StepKind};
 use crate::experiment::exercise::ExerciseFault;
+use crate::experiment::fault_points::spread;
 use crate::node::{Duration, Instant};
 
 /// Of one kind of fault. With more steps, they are spread evenly.
@@ -38,16 +39,14 @@ impl Point {
 
 /// In the order of their steps.
 pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<Point> {
-    let applies = |step: &Step| match fault {
-        ExerciseFault::Crash => true,
-        ExerciseFault::Rebalance => !matches!(step.kind, StepKind::Send | StepKind::Write { .. }),
-        ExerciseFault::LostResponse => step.request.is_some(),
+    let applies = |step: &Step| match (fault, &step.kind) {
         // A broker accepts any sequence number from a new producer, so not even idempotence survives the first one failing.
-        ExerciseFault::RetriableError => matches!(step.kind, StepKind::Produce { is_first: false, .. }),
-        ExerciseFault::Hang => matches!(step.kind, StepKind::Handle { .. }),
-        ExerciseFault::Reject | ExerciseFault::Outage | ExerciseFault::Failover => {
-            matches!(step.kind, StepKind::Produce { .. })
-        }
+        (ExerciseFault::RetriableError, StepKind::Produce { is_first: true, .. }) => false,
+        (_, kind) if let Some(api) = kind.api() => fault.apis().contains(&api),
+        (ExerciseFault::Crash, _) => true,
+        (ExerciseFault::Hang | ExerciseFault::Rebalance, StepKind::Handle { .. }) => true,
+        (ExerciseFault::Rebalance, StepKind::CommitDatabase) => true,
+        _ => false,
     };
     let point = |at, owner, step| {
         let previous = steps.iter().rfind(|earlier| earlier.owner == owner && earlier.at < at).cloned();
@@ -65,6 +64,6 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<Point> {
     if fault == ExerciseFault::Crash || fault.is_once_in_a_run() {
         points.dedup_by_key(|point| (point.at, point.owner));
     }
-    let (all, kept) = (points.len(), points.len().min(POINTS_MAX));
-    (0..kept).map(|index| points[index * all / kept].clone()).collect()
+    let kept = spread(points.len(), POINTS_MAX);
+    points.into_iter().enumerate().filter(|(index, _)| kept.contains(index)).map(|(_, point)| point).collect()
 }

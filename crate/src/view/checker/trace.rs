@@ -55,6 +55,19 @@ pub(super) enum StepKind {
     },
 }
 
+impl StepKind {
+    /// `None` unless the step is a request.
+    pub fn api(&self) -> Option<ApiKey> {
+        match self {
+            StepKind::Produce { .. } => Some(ApiKey::PRODUCE),
+            StepKind::CommitOffsets => Some(ApiKey::OFFSET_COMMIT),
+            StepKind::SendOffsets => Some(ApiKey::TXN_OFFSET_COMMIT),
+            StepKind::EndTransaction { .. } => Some(ApiKey::END_TXN),
+            StepKind::Handle { .. } | StepKind::Write { .. } | StepKind::CommitDatabase | StepKind::Send => None,
+        }
+    }
+}
+
 impl Step {
     pub fn call(&self) -> Option<Call> {
         Some(Call { at: self.at, line: self.line? })

@@ -1,10 +1,12 @@
-// Runs the user's command once, and ends every process that it has started.
+// One process of the user's, together with every process that it has started.
 
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { statSync } from "node:fs";
 import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+
+import { UsageError } from "../command.js";
 
 const OUTPUT_CHARACTERS_MAX = 1 << 20;
 /** From SIGTERM to SIGKILL. */
@@ -19,54 +21,100 @@ const START_ERRORS: Record<string, string> = {
   EINVAL: "it is not a program. For a batch file, use cmd /c",
 };
 
-export interface ChildResult {
-  hasStarted: boolean;
-  /** Such as "exited with 1". Undefined for exit code 0. */
-  failure: string | undefined;
+/** A program with its arguments, or a line for the shell. */
+export type CommandLine = string[] | string;
+
+export class Child {
   /** The end of its stdout and stderr. */
+  output = "";
+  readonly #process: ChildProcess;
+  readonly #exited: Promise<unknown>;
+  readonly #closed: Promise<unknown>;
+  /** Also called if the sweep itself fails. */
+  readonly #kill = (): void => signalAll(this.#process, "SIGKILL");
+
+  /** Rejects with a `UsageError` that says why it could not start. */
+  static async start(command: CommandLine, env: Record<string, string>): Promise<Child> {
+    const [program = "", ...args] = typeof command === "string" ? [command] : command;
+    try {
+      // In its own process group, so that one signal also reaches its children.
+      const child = spawn(program, args, {
+        env: { ...process.env, ...env },
+        stdio: ["ignore", "pipe", "pipe"],
+        detached: !isWindows,
+        shell: typeof command === "string",
+      });
+      // `spawn` throws some errors, and emits others.
+      await once(child, "spawn");
+      return new Child(child);
+    } catch (cause) {
+      const why = whyNotStarted(program, cause as NodeJS.ErrnoException);
+      throw new UsageError(`\`${program}\` could not start: ${why}.`, { cause });
+    }
+  }
+
+  private constructor(child: ChildProcess) {
+    this.#process = child;
+    [this.#exited, this.#closed] = [once(child, "exit"), once(child, "close")];
+    process.once("exit", this.#kill);
+    for (const stream of [child.stdout, child.stderr])
+      stream?.setEncoding("utf8").on("data", (text: string) => {
+        this.output += text;
+        if (this.output.length > 2 * OUTPUT_CHARACTERS_MAX) this.output = this.output.slice(-OUTPUT_CHARACTERS_MAX);
+      });
+  }
+
+  get hasExited(): boolean {
+    return this.#process.exitCode !== null || this.#process.signalCode !== null;
+  }
+
+  /** Such as "exited with 1". Undefined while it runs, and for exit code 0. */
+  get failure(): string | undefined {
+    const { exitCode, signalCode } = this.#process;
+    if (signalCode) return `was ended by ${signalCode}`;
+    return exitCode ? `exited with ${exitCode}` : undefined;
+  }
+
+  exitsWithin(ms: number, signal: AbortSignal): Promise<boolean> {
+    return settlesWithin(this.#exited, ms, signal);
+  }
+
+  /** Has no effect on Windows. */
+  setPaused(isPaused: boolean): void {
+    if (!isWindows) signalAll(this.#process, isPaused ? "SIGSTOP" : "SIGCONT");
+  }
+
+  /** SIGTERM, and SIGKILL after `graceMs`. With 0, only SIGKILL. */
+  async end(graceMs = GRACE_MS): Promise<void> {
+    signalAll(this.#process, graceMs > 0 ? "SIGTERM" : "SIGKILL");
+    // A daemon that has left the group can keep the pipes open.
+    await settlesWithin(this.#closed, graceMs || GRACE_MS);
+    this.#kill();
+    process.off("exit", this.#kill);
+    for (const stream of [this.#process.stdout, this.#process.stderr]) stream?.destroy();
+    await this.#exited;
+  }
+}
+
+export interface Outcome {
+  /** Such as "exited with 1". Undefined after success. */
+  failure: string | undefined;
   output: string;
 }
 
 /** Rejects if `signal` ends the command. */
-export async function runChild(
-  command: string[],
+export async function runToEnd(
+  command: CommandLine,
   env: Record<string, string>,
   timeoutMs: number,
   signal: AbortSignal,
-): Promise<ChildResult> {
+): Promise<Outcome> {
   signal.throwIfAborted();
-  let child;
-  try {
-    child = await start(command, env);
-  } catch (error) {
-    const why = whyNotStarted(command[0] ?? "", error as NodeJS.ErrnoException);
-    return { hasStarted: false, failure: `could not start: ${why}`, output: "" };
-  }
-  // Also if the sweep itself fails.
-  const kill = (): void => signalAll(child, "SIGKILL");
-  process.once("exit", kill);
-  const [exited, closed] = [once(child, "exit"), once(child, "close")];
-  let output = "";
-  for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding("utf8").on("data", (text: string) => {
-      output += text;
-      if (output.length > 2 * OUTPUT_CHARACTERS_MAX) output = output.slice(-OUTPUT_CHARACTERS_MAX);
-    });
-
-  const isInTime = await settlesWithin(exited, timeoutMs, signal);
-  signalAll(child, "SIGTERM");
-  // A daemon that has left the group can keep the pipes open.
-  await settlesWithin(closed, GRACE_MS);
-  kill();
-  process.off("exit", kill);
-  for (const stream of [child.stdout, child.stderr]) stream.destroy();
-  await exited;
+  const child = await Child.start(command, env);
+  const isInTime = await child.exitsWithin(timeoutMs, signal);
+  await child.end();
   signal.throwIfAborted();
-  return {
-    hasStarted: true,
-    output,
-    failure: isInTime ? failureOf(child) : `did not end within ${timeoutMs / 1000} s`,
-  };
+  return { output: child.output, failure: isInTime ? child.failure : `did not end within ${timeoutMs / 1000} s` };
 }
 
 function whyNotStarted(program: string, { code = "", message }: NodeJS.ErrnoException): string {
@@ -75,23 +123,6 @@ function whyNotStarted(program: string, { code = "", message }: NodeJS.ErrnoExce
   return program === basename(program)
     ? `it is not on PATH. For the file in this directory, write ./${program}`
     : "its interpreter is missing. Check its first line, and that its lines do not end in CR LF";
-}
-
-/** `spawn` throws some errors, and emits others. */
-async function start([program = "", ...args]: string[], env: Record<string, string>) {
-  // In its own process group, so that one signal also reaches its children.
-  const child = spawn(program, args, {
-    env: { ...process.env, ...env },
-    stdio: ["ignore", "pipe", "pipe"],
-    detached: !isWindows,
-  });
-  await once(child, "spawn");
-  return child;
-}
-
-function failureOf({ exitCode, signalCode }: ChildProcess): string | undefined {
-  if (signalCode) return `was ended by ${signalCode}`;
-  return exitCode === 0 ? undefined : `exited with ${exitCode}`;
 }
 
 async function settlesWithin(promise: Promise<unknown>, ms: number, ...signals: AbortSignal[]): Promise<boolean> {

@@ -1,7 +1,8 @@
 // Lists the faults for the requests of a run, in an order whose every prefix is a useful sample.
 
-/** APIs whose retry can write twice or lose progress, the most likely first. */
-export const WRITES = ["Produce", "OffsetCommit", "EndTxn", "TxnOffsetCommit"];
+import { faultApis, spreadPoints } from "../../../pkg/steplog.js";
+import { type Fault, type Kind, REJECTIONS, createFault } from "./fault.js";
+
 /** Each kind of fault on a write gets this many runs for one on another API. */
 const WRITE_WEIGHT = 3;
 
@@ -28,47 +29,48 @@ const ERRORS: [error: string, apis: string[]][] = [
 /** These change nothing in a broker, so `cut-before` would repeat `cut-after`. */
 const READS = /^(ApiVersions|Metadata|FindCoordinator|OffsetForLeaderEpoch|OffsetFetch|Get|List)|Describe/;
 
-export interface PlannedFault {
-  api: string;
-  /** It names no topic, group or client, because tests often choose random names. */
-  text: string;
+const JOINS = ["JoinGroup", "ConsumerGroupHeartbeat", "ShareGroupHeartbeat"];
+const FETCHES = ["Fetch", "ShareFetch"];
+
+/** APIs whose retry can write twice or lose progress, the most likely first. Needs the engine, as the plan does. */
+export const writes = (): string[] => faultApis("lost-response");
+
+/** `requests` has the number of each API's. With `apis`, only those get faults. */
+export function planFaults(kinds: readonly Kind[], requests: Map<string, number>, apis: string[] = []): Fault[] {
+  const planned = kinds.flatMap((kind) =>
+    apisOf(kind, requests)
+      .filter((api) => apis.length === 0 || apis.includes(api))
+      .flatMap((api) => {
+        const weight = kind !== "request" || writes().includes(api) ? WRITE_WEIGHT : 1;
+        return actionsOn(kind, api).flatMap(([action, ...keys], variant) =>
+          [...spreadPoints(requests.get(api) ?? 0)].map((skip, index) => ({
+            fault: createFault(action, api, skip === 0 ? keys : [...keys, `skip=${skip}`]),
+            round: (index + 1) / weight,
+            variant,
+          })),
+        );
+      }),
+  );
+  return planned.sort((a, b) => a.round - b.round || a.variant - b.variant).map(({ fault }) => fault);
 }
 
-/** `requests` has the number of each API's. */
-export function planFaults(requests: Map<string, number>): PlannedFault[] {
-  const counts = new Map([...WRITES.map((api) => [api, 0] as const), ...requests]);
-  const planned = [...counts].flatMap(([api, count]) => {
-    const weight = WRITES.includes(api) ? WRITE_WEIGHT : 1;
-    return faultsOn(api).flatMap((fault, kind) =>
-      spread(count).map((skip, index) => ({
-        api,
-        text: skip === 0 ? fault : `${fault} skip=${skip}`,
-        round: (index + 1) / weight,
-        kind,
-      })),
-    );
-  });
-  return planned.sort((a, b) => a.round - b.round || a.kind - b.kind);
+function apisOf(kind: Kind, requests: Map<string, number>): string[] {
+  if (kind === "request") return [...new Set([...writes(), ...requests.keys()])];
+  if (kind === "reject") return [...REJECTIONS.keys()];
+  if (kind === "rebalance" && !JOINS.some((api) => requests.has(api))) return [];
+  const sent = faultApis(kind).filter((api) => requests.has(api));
+  // A consumer that never commits has no other steps.
+  return sent.length > 0 || kind === "failover" ? sent : FETCHES;
 }
 
-function faultsOn(api: string): string[] {
+/** Each is the first word of a fault, and its own keys. */
+function actionsOn(kind: Kind, api: string): [action: string, ...keys: string[]][] {
+  if (kind === "crash") return [["crash-after"], ["crash-before"]];
+  if (kind !== "request") return [[kind]];
+  const errors = ERRORS.filter(([, apis]) => apis.includes(api));
   return [
-    `cut-after api=${api}`,
-    ...ERRORS.flatMap(([error, apis]) => (apis.includes(api) ? `error api=${api} error=${error}` : [])),
-    ...(READS.test(api) ? [] : [`cut-before api=${api}`]),
+    ["cut-after"],
+    ...errors.map(([error]): [string, string] => ["error", `error=${error}`]),
+    ...(READS.test(api) ? [] : [["cut-before"] as [string]]),
   ];
-}
-
-/** The numbers below `count`: the first, the last, and then the middle of each gap. */
-function spread(count: number): number[] {
-  const order = [0, count - 1].slice(0, count);
-  const gaps: [number, number][] = [[0, count - 1]];
-  // The loop also visits the gaps that it adds.
-  for (const [low, high] of gaps) {
-    if (high - low < 2) continue;
-    const middle = Math.floor((low + high) / 2);
-    order.push(middle);
-    gaps.push([low, middle], [middle, high]);
-  }
-  return order;
 }

@@ -1,162 +1,125 @@
-// The runs of a sweep, each on a fresh cluster, and what it prints about them.
+// The runs of a sweep, and what it prints about them.
 
-import { writeFile } from "node:fs/promises";
-import { join } from "node:path";
-
-import type { Cluster } from "../../cluster/cluster.js";
-import { type Examination, examine } from "../../cluster/recording.js";
-import type { ClusterOptions, Finding } from "../../cluster/types.js";
-import { messageOf } from "../../error-message.js";
+import type { Finding } from "../../cluster/types.js";
 import { noFindings } from "../../messages/findings.js";
-import { listeningCluster } from "../cluster-options.js";
 import { UsageError, didYouMean } from "../command.js";
-import { type ChildResult, runChild } from "./child.js";
-import { WRITES, planFaults } from "./plan.js";
+import type { Fault } from "./fault.js";
+import { planFaults, writes } from "./plan.js";
+import { type Run, tailOf, withRun } from "./run.js";
+import type { Sweep } from "./settings.js";
+import { type Verdict, describe, headingOf, judge } from "./verdict.js";
 
-/** For the brokers to handle what the command sent just before its exit. */
-const SETTLE_MS = 50;
-const OUTPUT_LINES_SHOWN = 20;
-const OWN_CHECK = "To catch a send that was given up, make the command read its records back, and fail without them.";
+const OWN_CHECK = "To catch lost or repeated work, pass --check with a command that fails if the result is wrong.";
 
-export interface Sweep {
-  command: string[];
-  cluster: ClusterOptions;
-  /** Empty for all. */
-  apis: string[];
-  runsMax: number;
-  timeoutMs: number;
-  directory: string;
-  signal: AbortSignal;
+/** The output of `--json`. */
+export interface Summary {
+  passed: boolean;
+  /** What the runs did not test, if they would pass for that reason. */
+  incomplete: string | null;
+  /** How many faults were beyond `--runs`. */
+  leftOut: number;
+  runs: Verdict[];
 }
 
-interface Run extends ChildResult, Examination {
-  cluster: Cluster;
-  /** How many of each API. */
-  requests: Map<string, number>;
-  /** Whether the fault matched a request. */
-  isHit: boolean;
+type Print = (text: string) => void;
+
+/** A run with a fault. */
+interface Tried {
+  fault: Fault;
+  verdict: Verdict;
+  isChecked: boolean;
 }
 
-/** Of a run with a fault. */
-interface Result {
-  api: string;
-  isHit: boolean;
-  hasProblem: boolean;
-  isComplete: boolean;
-}
-
-const sum = (numbers: Iterable<number>): number => [...numbers].reduce((a, b) => a + b, 0);
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
-/** Resolves to whether the sweep is complete and every run passed. */
-export async function runSweep(sweep: Sweep): Promise<boolean> {
-  console.error("Running the command without a fault");
-  const first = await withRun(sweep, undefined, (run) => checkFirst(sweep, run));
-  if (first.incomplete) {
-    console.log("The sweep is incomplete: it tried no fault, because it could not check the first run.");
-    return false;
+export async function runSweep(sweep: Sweep, print: Print): Promise<Summary> {
+  const runs: Verdict[] = [];
+  async function add(run: Run, known: Finding[]): Promise<Verdict> {
+    const verdict = await judge(sweep, run, known);
+    runs.push(verdict);
+    if (verdict.report) print([headingOf(verdict), ...describe(verdict)].join("\n  "));
+    return verdict;
   }
-  const requests = new Map([...first.requests].filter(([api]) => sweep.apis.length === 0 || sweep.apis.includes(api)));
-  const all = planFaults(requests);
+  const finish = (incomplete: string | undefined, leftOut = 0): Summary => {
+    if (incomplete) print(`The sweep is incomplete: ${incomplete}`);
+    return { passed: !incomplete && runs.every(({ passed }) => passed), incomplete: incomplete ?? null, leftOut, runs };
+  };
+
+  let [all, known]: [Fault[], Finding[]] = [sweep.only ? [sweep.only] : [], []];
+  if (!sweep.only) {
+    console.error("Running the command without a fault");
+    const first = await withRun(sweep, undefined, async (run) => (await add(run, []), run));
+    checkFirst(sweep, first);
+    if (!isChecked(first)) return finish("it tried no fault, because it could not check the first run.");
+    [all, known] = [plan(sweep, first.requests, print), first.findings];
+  }
   const faults = all.slice(0, sweep.runsMax);
-  console.error(
-    `Trying ${faults.length} of ${counted(all.length, "fault")} on ${counted(sum(requests.values()), "request")}`,
-  );
-  const results: Result[] = [];
-  for (const [index, { api, text }] of faults.entries()) {
-    console.error(`[${index + 1}/${faults.length}] ${text}`);
-    results.push({ api, ...(await withRun(sweep, text, (run) => judge(sweep, text, run, first.findings))) });
+  const tried: Tried[] = [];
+  for (const [index, fault] of faults.entries()) {
+    console.error(`[${index + 1}/${faults.length}] ${fault.text}`);
+    await withRun(sweep, fault, async (run) =>
+      tried.push({ fault, verdict: await add(run, known), isChecked: isChecked(run) }),
+    );
   }
 
-  const hits = results.filter(({ isHit }) => isHit);
-  const problems = hits.filter(({ hasProblem }) => hasProblem).length;
-  console.log(`${problems} of ${counted(faults.length, "fault")} caused a finding or a failure.`);
-  const unreached = faults.length - hits.length;
-  if (unreached > 0) console.log(`${counted(unreached, "fault")} matched no request, because the runs differ.`);
-  if (all.length > faults.length)
-    console.log(`Left out ${counted(all.length - faults.length, "fault")}. --runs ${all.length} tries all.`);
-  const gap = gapIn(results, sweep);
-  if (gap) console.log(`The sweep is incomplete: ${gap}`);
-  const hasPassed = !gap && !results.some(({ hasProblem }) => hasProblem);
-  if (hasPassed && first.findings.length === 0) console.log(`${noFindings.en}\n${OWN_CHECK}`);
-  return hasPassed;
+  const hits = tried.filter(({ verdict }) => verdict.hit);
+  const failed = hits.filter(({ verdict }) => !verdict.passed).length;
+  const effect = sweep.check === undefined ? "caused a finding or a failure" : "made the check fail";
+  print(`${failed} of ${counted(faults.length, "fault")} ${effect}.`);
+  const [unreached, leftOut] = [faults.length - hits.length, all.length - faults.length];
+  if (unreached > 0) print(`${counted(unreached, "fault")} matched no request, because the runs differ.`);
+  if (leftOut > 0) print(`Left out ${counted(leftOut, "fault")}. --runs ${all.length} tries all.`);
+  const summary = finish(gapIn(tried, sweep), leftOut);
+  if (summary.passed && sweep.check === undefined && known.length === 0) print(`${noFindings.en}\n${OWN_CHECK}`);
+  return summary;
 }
 
-/** What the runs did not test, if they would pass for that reason. */
-function gapIn(results: Result[], { apis }: Sweep): string | undefined {
+const isChecked = ({ check, incomplete, requests }: Run): boolean =>
+  requests.size > 0 && (check !== undefined || !incomplete);
+
+/** Throws unless the run without a fault can be swept. */
+function checkFirst({ apis, isService }: Sweep, { command, check, requests }: Run): void {
+  const sent = [...requests.keys()];
+  if (command.failure) {
+    const hint = !isService && command.failure.startsWith("did not end") ? ". If it never exits, pass --service" : "";
+    const problem = `the command must succeed without a fault, but it ${command.failure}${hint}`;
+    throw new UsageError(`${problem}\n${tailOf(command.output)}`.trimEnd());
+  }
+  if (sent.length === 0)
+    throw new UsageError("the command sent no request. It must connect to the brokers in KAFKA_BOOTSTRAP_SERVERS.");
+  if (check?.failure) {
+    const hint = isService ? ". If the service was stopped too early, raise --idle" : "";
+    throw new UsageError(`--check must succeed without a fault, but it ${check.failure}${hint}`);
+  }
+  const absent = apis.find((api) => !sent.includes(api));
+  if (absent !== undefined)
+    throw new UsageError(`--api ${absent}: the command sent only ${sent.sort().join(", ")}${didYouMean(absent, sent)}`);
+}
+
+function plan({ kinds, apis, runsMax }: Sweep, requests: Map<string, number>, print: Print): Fault[] {
+  const all = planFaults(kinds, requests, apis);
+  const count = [...new Set(all.map(({ api }) => api))].reduce((sum, api) => sum + (requests.get(api) ?? 0), 0);
+  console.error(
+    `Trying ${Math.min(all.length, runsMax)} of ${counted(all.length, "fault")} on ${counted(count, "request")}`,
+  );
+  for (const kind of kinds.filter((kind) => all.every((fault) => fault.kind !== kind)))
+    print(`\`${kind}\` applies to none of the command's requests, and is not tried.`);
+  return all;
+}
+
+function gapIn(tried: Tried[], { apis }: Sweep): string | undefined {
+  if (tried.length === 0) return "it tried no fault.";
   const advice = "The command must do the same work in every run, so turn off any cache of test results.";
-  const hit = new Set(results.filter(({ isHit }) => isHit).map(({ api }) => api));
-  if (hit.size === 0) return `no fault matched a request. ${advice}`;
-  const missed = results.find(({ api }) => !hit.has(api) && [...WRITES, ...apis].includes(api));
-  if (missed) return `no fault on ${missed.api} matched a request. ${advice}`;
-  const unchecked = results.filter(({ isComplete }) => !isComplete).length;
+  const hits = tried.flatMap(({ fault, verdict }) => (verdict.hit ? fault : []));
+  const missedKind = tried.find(({ fault }) => hits.every(({ kind }) => kind !== fault.kind))?.fault.kind;
+  if (missedKind === "rebalance")
+    return "no second instance of the command joined a group. Two must be able to run at once.";
+  if (missedKind) return `no ${hits.length > 0 ? `${missedKind} ` : ""}fault matched a request. ${advice}`;
+  const important = [...writes(), ...apis];
+  const missed = tried.find(({ fault }) => important.includes(fault.api) && hits.every(({ api }) => api !== fault.api));
+  if (missed) return `no fault on ${missed.fault.api} matched a request. ${advice}`;
+  const unchecked = tried.filter(({ isChecked }) => !isChecked).length;
   return unchecked > 0
     ? `${counted(unchecked, "run")} sent no request, or exceeded a limit of the findings.`
     : undefined;
-}
-
-async function withRun<T>(sweep: Sweep, fault: string | undefined, inspect: (run: Run) => Promise<T>): Promise<T> {
-  const cluster = await listeningCluster({ ...sweep.cluster, record: true });
-  try {
-    const injected = fault === undefined ? undefined : await cluster.inject(fault);
-    const env = { KAFKA_BOOTSTRAP_SERVERS: cluster.addresses.join(",") };
-    const result = await runChild(sweep.command, env, sweep.timeoutMs, sweep.signal);
-    await cluster.loop.sleep(SETTLE_MS);
-    const { engine } = cluster.loop;
-    const requests = new Map(engine.requestCounts().map(({ api, count }) => [api, count]));
-    return await inspect({ ...result, ...examine(engine), cluster, requests, isHit: Boolean(injected?.hits) });
-  } finally {
-    await cluster.close();
-  }
-}
-
-/** Rejects unless the run without a fault can be swept. */
-async function checkFirst(sweep: Sweep, run: Run): Promise<Run> {
-  if (!run.hasStarted) throw new UsageError(`\`${sweep.command[0]}\` ${run.failure}.`);
-  if (run.failure || run.incomplete || run.findings.length > 0) await report(sweep, "Without a fault", run);
-  if (run.failure) {
-    const tail = run.output.trimEnd().split("\n").slice(-OUTPUT_LINES_SHOWN).join("\n");
-    throw new UsageError(`the command must succeed without a fault, but it ${run.failure}\n${tail}`.trimEnd());
-  }
-  const sent = [...run.requests.keys()];
-  if (sent.length === 0)
-    throw new UsageError("the command sent no request. It must connect to the brokers in KAFKA_BOOTSTRAP_SERVERS.");
-  const absent = sweep.apis.find((api) => !sent.includes(api));
-  if (absent !== undefined)
-    throw new UsageError(`--api ${absent}: the command sent only ${sent.sort().join(", ")}${didYouMean(absent, sent)}`);
-  return run;
-}
-
-async function judge(sweep: Sweep, fault: string, run: Run, known: Finding[]): Promise<Omit<Result, "api">> {
-  // By kind, because names and offsets can differ between runs. Batching depends on timing, and not on a fault.
-  const total = (findings: Finding[], kind: string): number =>
-    sum(findings.map((one) => (one.kind === kind ? one.count : 0)));
-  const findings = run.findings.filter(
-    ({ kind }) => kind !== "one-record-per-request" && total(run.findings, kind) > total(known, kind),
-  );
-  const hasProblem = run.failure !== undefined || findings.length > 0;
-  if (hasProblem || run.incomplete)
-    await report(sweep, run.isHit ? fault : `Without a fault (${fault} matched no request)`, { ...run, findings });
-  return { isHit: run.isHit, hasProblem, isComplete: !run.incomplete && run.requests.size > 0 };
-}
-
-async function report(
-  { directory }: Sweep,
-  heading: string,
-  { cluster, failure, findings, incomplete, output }: Run,
-): Promise<void> {
-  const words = heading.replace(/\b(api|error)=/g, "").match(/\w+/g) ?? [];
-  const path = join(directory, words.join("-").toLowerCase());
-  const problems = findings.map(({ kind, title, detail }) => `${kind}: ${title}. ${detail}`);
-  if (failure) problems.unshift(`The command ${failure}.`);
-  if (incomplete) problems.push(incomplete);
-  // A client id may have control characters.
-  console.log([heading, ...problems.map((line) => line.replace(/\p{Cc}/gu, "\ufffd"))].join("\n  "));
-  try {
-    await cluster.saveReport(`${path}.html`);
-    await writeFile(`${path}.log`, output);
-  } catch (cause) {
-    throw new UsageError(`--reports ${directory}: ${messageOf(cause)}`, { cause });
-  }
-  console.log(`  Report: ${path}.html\n  Output: ${path}.log`);
 }

@@ -1,13 +1,22 @@
 // `steplog sweep`: its options, signals and exit code.
 
 import { existsSync, statSync } from "node:fs";
+import { mkdir, writeFile } from "node:fs/promises";
+import { dirname } from "node:path";
 
+import { messageOf } from "../../error-message.js";
 import { BROKERS_HELP, CLUSTER_HELP, CLUSTER_OPTIONS, clusterOptions } from "../cluster-options.js";
-import { type Command, UsageError, integer, parse } from "../command.js";
+import { type Command, UsageError, integer, oneOf, parse } from "../command.js";
 import { interrupted } from "../interrupted.js";
-import { type Sweep, runSweep } from "./runs.js";
+import { type Fault, KINDS, parseFault } from "./fault.js";
+import { junitXml } from "./junit.js";
+import { runSweep } from "./runs.js";
+import type { Sweep } from "./settings.js";
 
-const DEFAULTS = { runs: "30", timeout: "60", reports: "steplog-sweep" };
+const DEFAULTS = { faults: "request", runs: "30", timeout: "60", idle: "2", reports: "steplog-sweep" };
+const FAILOVER_BROKERS = "3";
+/** The options that choose the runs or the output, and so are not needed to repeat a run. */
+const NOT_REPEATED = ["faults", "runs", "api", "only", "json", "junit"];
 const RUNS_MAX = 1_000_000;
 const TIMEOUT_SECONDS_MAX = 86_400;
 /** As a shell reports Ctrl-C. */
@@ -21,23 +30,40 @@ export const sweep: Command = {
 Each run has a fresh cluster, whose addresses are in KAFKA_BOOTSTRAP_SERVERS. The first run has no fault, and must succeed.
 
 Options:
+      --faults <KIND,…>                     Any of these [default: ${DEFAULTS.faults}]
+                                              request    Lose a request or its response, or respond with a retriable error
+                                              crash      Kill the command before or after a request takes effect, and start it again
+                                              reject     Refuse a record or a commit with an error that reaches the application
+                                              rebalance  Start a second instance of the command
+                                              failover   Crash a leader whose followers lag. It implies --brokers ${FAILOVER_BROKERS}
+      --setup <LINE>                        Run this through the shell before each run
+      --check <LINE>                        Run this through the shell after each run. Its exit code is then the verdict
+      --service                             The command never exits, so stop it when it is idle
+      --idle <SECONDS>                      How long that takes. With lag or without a group, 5 times as long [default: ${DEFAULTS.idle}]
       --runs <N>                            The most runs with a fault [default: ${DEFAULTS.runs}]
-      --timeout <SECONDS>                   End a run after this time, and count it as failed [default: ${DEFAULTS.timeout}]
+      --only <FAULT>                        Make only this run, e.g. "crash-after api=OffsetCommit skip=1"
+      --timeout <SECONDS>                   End a command after this time, and count it as failed [default: ${DEFAULTS.timeout}]
       --api <NAME>                          Fail only requests of this API, e.g. Produce. Can be repeated
       --reports <DIR>                       Where to save reports, which contain record values [default: ${DEFAULTS.reports}]
+      --json                                Print the result as JSON
+      --junit <FILE>                        Also write it as JUnit XML
 ${BROKERS_HELP}
 ${CLUSTER_HELP}
 
-It prints each fault that causes a finding or makes the command fail, and then exits with 1. So does an incomplete sweep.`,
+It prints each run that fails, and then exits with 1. So does an incomplete sweep.
+Without --check, a run fails if the command does, or if the fault causes a finding of harm.`,
 
   async execute(args) {
-    const options = optionsOf(args);
+    const { json, junit, ...options } = optionsOf(args);
     const stop = new AbortController();
     void interrupted().then(() => stop.abort());
     // The command does not get the terminal's signals, so even a second Ctrl-C must wait until it has been ended.
     for (const signal of SIGNALS) process.on(`SIG${signal}`, () => stop.abort());
     try {
-      return (await runSweep({ ...options, signal: stop.signal })) ? 0 : 1;
+      const summary = await runSweep({ ...options, signal: stop.signal }, json ? console.error : console.log);
+      if (json) console.log(JSON.stringify(summary, null, 2));
+      if (junit !== undefined) await saveJunit(junit, junitXml(summary));
+      return summary.passed ? 0 : 1;
     } catch (error) {
       if (!stop.signal.aborted) throw error;
       console.error("Interrupted.");
@@ -46,29 +72,77 @@ It prints each fault that causes a finding or makes the command fail, and then e
   },
 };
 
-function optionsOf(args: string[]): Omit<Sweep, "signal"> {
+async function saveJunit(path: string, xml: string): Promise<void> {
+  try {
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, xml);
+  } catch (cause) {
+    throw new UsageError(`--junit ${path}: ${messageOf(cause)}`, { cause });
+  }
+}
+
+function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; junit: string | undefined } {
   const end = args.indexOf("--");
   if (end === -1 || !args[end + 1])
     throw new UsageError("expected -- and then a command, e.g. steplog sweep -- node producer.js");
+  const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
   const { values } = parse(args.slice(0, end), {
     options: {
       ...CLUSTER_OPTIONS,
-      brokers: { type: "string" },
-      runs: { type: "string" },
-      timeout: { type: "string" },
+      brokers: text,
+      faults: { type: "string", multiple: true },
+      setup: text,
+      check: text,
+      service: flag,
+      idle: text,
+      runs: text,
+      only: text,
+      timeout: text,
       api: { type: "string", multiple: true },
-      reports: { type: "string" },
+      reports: text,
+      json: flag,
+      junit: text,
     },
   });
-  const { runs, timeout, reports, api = [] } = { ...DEFAULTS, ...values };
+  const { runs, timeout, idle, reports, api = [], setup, check } = { ...DEFAULTS, ...values };
   if (existsSync(reports) && !statSync(reports).isDirectory())
     throw new UsageError(`--reports ${reports}: it is not a directory`);
+  for (const [option, line] of Object.entries({ setup, check }))
+    if (line?.trim() === "") throw new UsageError(`--${option} is empty: expected a command`);
+  const only = values.only === undefined ? undefined : parseFault(values.only);
+  const names = (values.faults ?? [DEFAULTS.faults]).flatMap((list) => list.split(","));
+  const kinds = only ? [only.kind] : [...new Set(names.map((name) => oneOf("--faults", name.trim(), KINDS)))];
+  if (kinds.includes("failover")) values.brokers ??= FAILOVER_BROKERS;
+  const [cluster, command] = [clusterOptions(values), args.slice(end + 1)];
+  if (kinds.includes("failover") && cluster.brokers < 2)
+    throw new UsageError("a failover needs a follower: pass --brokers 2 or more");
+  const repeated = Object.entries(values).flatMap(([name, value]) =>
+    NOT_REPEATED.includes(name)
+      ? []
+      : [value].flat().flatMap((one) => (one === true ? `--${name}` : [`--${name}`, String(one)])),
+  );
   return {
-    command: args.slice(end + 1),
-    cluster: clusterOptions(values),
+    command,
+    setup,
+    check,
+    isService: values.service ?? false,
+    idleMs: 1000 * integer("--idle", idle, 1, TIMEOUT_SECONDS_MAX),
+    timeoutMs: 1000 * integer("--timeout", timeout, 1, TIMEOUT_SECONDS_MAX),
+    cluster,
+    kinds,
     apis: api,
     runsMax: integer("--runs", runs, 1, RUNS_MAX),
-    timeoutMs: 1000 * integer("--timeout", timeout, 1, TIMEOUT_SECONDS_MAX),
+    only,
     directory: reports,
+    repeat: ({ text }: Fault) =>
+      ["npx", "steplog", "sweep", ...repeated, "--only", text, "--", ...command].map(quote).join(" "),
+    json: values.json ?? false,
+    junit: values.junit,
   };
+}
+
+/** For this system's shell. */
+function quote(word: string): string {
+  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
+  return process.platform === "win32" ? `"${word.replaceAll('"', '""')}"` : `'${word.replaceAll("'", "'\\''")}'`;
 }

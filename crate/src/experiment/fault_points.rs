@@ -1,0 +1,34 @@
+//! Where faults are injected, for an exercise's checker and for `steplog sweep`.
+
+use super::exercise::ExerciseFault;
+use crate::wire::ApiKey;
+
+/// The requests whose loss or repetition can harm an application, the most likely first.
+const WRITES: [ApiKey; 4] = [ApiKey::PRODUCE, ApiKey::OFFSET_COMMIT, ApiKey::END_TXN, ApiKey::TXN_OFFSET_COMMIT];
+
+impl ExerciseFault {
+    /// The requests at which it is injected.
+    pub fn apis(self) -> &'static [ApiKey] {
+        match self {
+            Self::Crash | Self::LostResponse | Self::Rebalance => &WRITES,
+            Self::RetriableError | Self::Reject | Self::Outage | Self::Failover => &[ApiKey::PRODUCE],
+            Self::Hang => &[],
+        }
+    }
+}
+
+/// At most `limit` numbers below `count`, so that every prefix is a useful sample: the first, the last, and then the
+/// middle of each gap.
+pub(crate) fn spread(count: usize, limit: usize) -> Vec<usize> {
+    let last = count.saturating_sub(1);
+    let (mut order, mut gaps) = (vec![0, last], std::collections::VecDeque::from([(0, last)]));
+    while let Some((low, high)) = gaps.pop_front().filter(|_| order.len() < limit) {
+        if high - low > 1 {
+            let middle = low.midpoint(high);
+            order.push(middle);
+            gaps.extend([(low, middle), (middle, high)]);
+        }
+    }
+    order.truncate(count.min(limit));
+    order
+}

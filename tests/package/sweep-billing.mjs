@@ -1,0 +1,47 @@
+// The consumer that sweep.spec.ts crashes, with its set-up and its check. The first argument selects which.
+import assert from "node:assert/strict";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
+import kafkajs from "kafkajs";
+
+const [role, flag] = process.argv.slice(2);
+const [topic, orders] = ["orders", ["order-1", "order-2"]];
+const bills = () => readFileSync("bills", "utf8").split("\n").filter(Boolean);
+const kafka = new kafkajs.Kafka({
+  brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(","),
+  logLevel: kafkajs.logLevel.NOTHING,
+});
+
+if (role === "setup") {
+  writeFileSync("bills", "");
+  const producer = kafka.producer();
+  await producer.connect();
+  await producer.send({ topic, messages: orders.map((value) => ({ value })) });
+  await producer.disconnect();
+} else if (role === "check") {
+  for (const order of orders) {
+    const count = bills().filter((bill) => bill === order).length;
+    if (count !== 1) console.log(`${order} was billed ${count} times <&>`);
+    process.exitCode ||= Number(count !== 1);
+  }
+} else {
+  assert.match(role, /^(commit-first|not-idempotent|correct)$/);
+  // The sweep would time out if it waited for this session.
+  const consumer = kafka.consumer({ groupId: "billing", sessionTimeout: 300_000, maxWaitTimeInMs: 50 });
+  consumer.on(consumer.events.CRASH, () => process.exit(1));
+  const exitAtEnd = (offset) => Number(offset) === orders.length && flag !== "service" && process.exit();
+  const admin = kafka.admin();
+  const [{ partitions }] = await admin.fetchOffsets({ groupId: "billing", topics: [topic] });
+  exitAtEnd(partitions[0].offset);
+  await consumer.subscribe({ topic, fromBeginning: true });
+  await consumer.run({
+    autoCommit: false,
+    async eachMessage({ partition, message }) {
+      const [order, offset] = [String(message.value), String(Number(message.offset) + 1)];
+      const commit = () => consumer.commitOffsets([{ topic, partition, offset }]);
+      if (role === "commit-first") await commit();
+      if (role !== "correct" || !bills().includes(order)) appendFileSync("bills", `${order}\n`);
+      if (role !== "commit-first") await commit();
+      exitAtEnd(offset);
+    },
+  });
+}

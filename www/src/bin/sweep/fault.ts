@@ -1,0 +1,58 @@
+// A sweep's faults, and their text form.
+
+import { UsageError } from "../command.js";
+
+export const KINDS = ["request", "crash", "reject", "rebalance", "failover"] as const;
+export type Kind = (typeof KINDS)[number];
+
+export interface Fault {
+  kind: Kind;
+  api: string;
+  /** For `--only`. It names no topic, group or client, because tests often choose random names. */
+  text: string;
+  /** The request fault that selects its request. */
+  trigger: string;
+}
+
+/** Errors that no client retries by itself. */
+export const REJECTIONS = new Map([
+  ["Produce", "INVALID_RECORD"],
+  ["OffsetCommit", "REBALANCE_IN_PROGRESS"],
+]);
+
+/** Longer than a follower's Fetch waits for records, and shorter than a broker's session. */
+export const FAILOVER_HOLD_MS = 700;
+/** The connection stays silent until the process is killed. */
+const SILENCE = "ms=60000";
+
+/** By the first word of the text. */
+const ACTIONS = new Map<string, [kind: Kind, trigger: (api: string) => string]>([
+  ...["cut-before", "cut-after", "hold", "error"].map((word): [string, [Kind, () => string]] => [
+    word,
+    ["request", () => word],
+  ]),
+  ["crash-before", ["crash", () => `cut-before ${SILENCE}`]],
+  ["crash-after", ["crash", () => `cut-after ${SILENCE}`]],
+  ["reject", ["reject", (api) => `error error=${REJECTIONS.get(api)}`]],
+  ["rebalance", ["rebalance", () => "hold ms=10"]],
+  ["failover", ["failover", () => `hold ms=${FAILOVER_HOLD_MS}`]],
+]);
+
+/** `keys` are further keys of a request fault. */
+export function createFault(action: string, api: string, keys: string[]): Fault {
+  const [kind, trigger] = ACTIONS.get(action) ?? [];
+  if (!kind || !trigger) throw new UsageError(`--only ${action}: expected one of ${[...ACTIONS.keys()].join(", ")}`);
+  if (kind === "reject" && !REJECTIONS.has(api))
+    throw new UsageError(`--only reject: expected api=${[...REJECTIONS.keys()].join(" or api=")}`);
+  const rest = [`api=${api}`, ...keys].join(" ");
+  return { kind, api, text: `${action} ${rest}`, trigger: `${trigger(api)} ${rest}` };
+}
+
+export function parseFault(text: string): Fault {
+  const [, action, api, keys] = /^\s*(\S+)\s+api=(\w+)(?:\s+(.*\S))?\s*$/s.exec(text) ?? [];
+  if (!action || !api)
+    throw new UsageError(
+      `--only ${text}: expected a fault that a sweep has printed, e.g. "crash-after api=OffsetCommit"`,
+    );
+  return createFault(action, api, keys ? [keys] : []);
+}

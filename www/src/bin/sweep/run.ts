@@ -1,0 +1,81 @@
+// One run on a fresh cluster: the set-up, the command with at most one fault, and the check.
+
+import type { Cluster } from "../../cluster/cluster.js";
+import { type Examination, examine } from "../../cluster/recording.js";
+import { listeningCluster } from "../cluster-options.js";
+import { UsageError } from "../command.js";
+import { Application, SETTLE_MS } from "./application.js";
+import { type Outcome, runToEnd } from "./child.js";
+import type { Fault } from "./fault.js";
+import { Injection } from "./injection.js";
+import type { Sweep } from "./settings.js";
+
+const OUTPUT_LINES_SHOWN = 20;
+
+/** Its findings and requests end before the check. */
+export interface Run extends Examination {
+  fault: Fault | undefined;
+  cluster: Cluster;
+  command: Outcome;
+  /** Whether the command has exited with an error, even if it then succeeded. */
+  hadError: boolean;
+  check: Outcome | undefined;
+  /** How many of each API the command has sent. */
+  requests: Map<string, number>;
+  isHit: boolean;
+  seconds: number;
+}
+
+export const tailOf = (output: string): string => output.trimEnd().split("\n").slice(-OUTPUT_LINES_SHOWN).join("\n");
+
+/** The cluster is open until `inspect` resolves. */
+export async function withRun<T>(
+  sweep: Sweep,
+  fault: Fault | undefined,
+  inspect: (run: Run) => Promise<T>,
+): Promise<T> {
+  const begun = performance.now();
+  const cluster = await listeningCluster({ ...sweep.cluster, record: true });
+  try {
+    const env = { KAFKA_BOOTSTRAP_SERVERS: cluster.addresses.join(",") };
+    const run = await execute(sweep, fault, cluster, env);
+    return await inspect({ ...run, fault, cluster, seconds: (performance.now() - begun) / 1000 });
+  } finally {
+    await cluster.close();
+  }
+}
+
+async function execute(sweep: Sweep, fault: Fault | undefined, cluster: Cluster, env: Record<string, string>) {
+  const { timeoutMs, signal } = sweep;
+  const application = new Application(sweep, cluster, env);
+  const countRequests = () => new Map(cluster.loop.engine.requestCounts().map(({ api, count }) => [api, count]));
+  if (sweep.setup !== undefined) {
+    const { failure, output } = await runToEnd(sweep.setup, env, timeoutMs, signal);
+    if (failure) throw new UsageError(`--setup ${failure}\n${tailOf(output)}`.trimEnd());
+    await application.expireMembers();
+  }
+  const ofSetup = countRequests();
+
+  const injection = fault && (await Injection.arm(fault, cluster));
+  // Without a check, an exit after a mere request fault is the only sign that the application has given up.
+  const mayRestart = fault !== undefined && (fault.kind !== "request" || sweep.check !== undefined);
+  const command = await application.run(mayRestart, async () => injection?.causeIfDue(application, signal));
+  await cluster.loop.sleep(SETTLE_MS);
+  await injection?.disarm();
+  const counts = [...countRequests()].map(([api, count]) => [api, count - (ofSetup.get(api) ?? 0)] as const);
+  const [requests, examination] = [new Map(counts.filter(([, count]) => count > 0)), examine(cluster.loop.engine)];
+
+  let check;
+  if (sweep.check !== undefined) {
+    await application.expireMembers();
+    check = await runToEnd(sweep.check, env, timeoutMs, signal);
+  }
+  return {
+    ...examination,
+    command,
+    check,
+    requests,
+    hadError: application.errors > 0,
+    isHit: injection?.isHit ?? false,
+  };
+}

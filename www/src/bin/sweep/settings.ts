@@ -1,0 +1,26 @@
+// What the command line of a sweep asks for.
+
+import type { ClusterOptions } from "../../cluster/types.js";
+import type { Fault, Kind } from "./fault.js";
+
+export interface Sweep {
+  command: string[];
+  /** Lines for the shell. */
+  setup: string | undefined;
+  check: string | undefined;
+  /** The command never exits by itself. */
+  isService: boolean;
+  idleMs: number;
+  timeoutMs: number;
+  cluster: ClusterOptions;
+  kinds: Kind[];
+  /** Empty for all. */
+  apis: string[];
+  runsMax: number;
+  /** Replaces the first run and the plan. */
+  only: Fault | undefined;
+  directory: string;
+  /** The command line that repeats one run. */
+  repeat(fault: Fault): string;
+  signal: AbortSignal;
+}
