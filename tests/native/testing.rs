@@ -254,3 +254,48 @@ fn a_share_group_needs_no_broker_keys() -> Result<(), Error> {
     }
     Ok(())
 }
+
+/// Forwards each connection until the test process ends.
+#[cfg(target_os = "linux")]
+fn forward(listener: std::net::TcpListener, target: (&'static str, u16)) {
+    std::thread::spawn(move || {
+        for client in listener.incoming().map_while(Result::ok) {
+            let Ok(broker) = TcpStream::connect(target) else { continue };
+            for (mut from, mut to) in [(client.try_clone().unwrap(), broker.try_clone().unwrap()), (broker, client)] {
+                std::thread::spawn(move || {
+                    let _ = std::io::copy(&mut from, &mut to);
+                    let _ = to.shutdown(std::net::Shutdown::Both);
+                });
+            }
+        }
+    });
+}
+
+#[test]
+#[cfg(target_os = "linux")] // macOS has no 127.0.0.2.
+fn clients_use_the_advertised_proxy_and_the_cluster_itself_does_not() -> Result<(), Error> {
+    use std::net::TcpListener;
+
+    use super::clients::Producer;
+
+    let proxies = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").unwrap());
+    let [one, two] = proxies.each_ref().map(|proxy| proxy.local_addr().unwrap().port());
+    let builder = Cluster::builder().brokers(2).topic("t", 1).bind("127.0.0.2");
+    let builder = builder.advertise(&format!("127.0.0.1:{one},{two}"));
+    assert!(builder.clone().start().unwrap_err().to_string().ends_with("Choose them with port"));
+
+    // The ports after a free one may be in use, so try several.
+    let started = (0..20).find_map(|_| {
+        let first = TcpListener::bind("127.0.0.2:0").unwrap().local_addr().unwrap().port();
+        Some((first, builder.clone().port(first).start().ok()?))
+    });
+    let (first, cluster) = started.unwrap();
+    assert_eq!(cluster.bootstrap_servers(), format!("127.0.0.1:{one},127.0.0.1:{two}"));
+    cluster.produce("t", 0, "before the proxy")?;
+
+    proxies.into_iter().zip(first..).for_each(|(proxy, port)| forward(proxy, ("127.0.0.2", port)));
+    let reply = Producer::start(&cluster.bootstrap_servers(), &[]).send("t", b"through the proxy");
+    assert!(matches!(reply, Some(Reply::Acked(_))), "{reply:?}");
+    assert_eq!(values(&cluster, "t"), ["before the proxy", "through the proxy"]);
+    Ok(())
+}

@@ -8,7 +8,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import kafkajs from "kafkajs";
 import { type ClusterOptions, createCluster } from "steplog";
-import { loopbackHosts } from "../support/platform.mjs";
+import { clientAddresses } from "../../www/src/cluster/addresses.ts";
+import { isLinux, loopbackHosts } from "../support/platform.mjs";
 
 const run = promisify(execFile);
 
@@ -84,6 +85,35 @@ test("ports past 65535 are named as the cause", async (t) => {
     cluster.listen({ port: 65_534 }),
     /3 brokers need the ports 65534 to 65536.* Use 65533 or lower/,
   );
+});
+
+test("brokers bind only the given address, also after a restart, and advertise it", { skip: !isLinux }, async (t) => {
+  const cluster = await createCluster();
+  t.after(() => cluster.close());
+  await assert.rejects(cluster.listen({ bind: "localhost" }), /^TypeError: bind localhost: expected an IP address/);
+  // The same port is then free for the broker only if it leaves 127.0.0.1 alone.
+  const occupant = createServer();
+  t.after(() => occupant.close());
+  await once(occupant.listen(0, "127.0.0.1"), "listening");
+  const { port } = occupant.address() as AddressInfo;
+  const brokers = await cluster.listen({ port, bind: "127.0.0.2" });
+  assert.deepEqual(brokers, [`127.0.0.2:${port}`]);
+  await cluster.restart(1);
+  const admin = new kafkajs.Kafka({ brokers, logLevel: kafkajs.logLevel.NOTHING }).admin();
+  await admin.connect();
+  const described = await admin.describeCluster().finally(() => admin.disconnect());
+  assert.deepEqual(described.brokers, [{ nodeId: 1, host: "127.0.0.2", port }]);
+});
+
+test("one advertised port is the first of consecutive ones, and a wildcard is never advertised", () => {
+  assert.deepEqual(clientAddresses({ port: 9092, bind: "0.0.0.0", advertise: "[::1]:19092" }, 2), {
+    firstPort: 9092,
+    bind: "0.0.0.0",
+    advertisedHost: "::1",
+    advertisedPorts: [19092, 19093],
+  });
+  for (const bind of ["0.0.0.0", "::"]) assert.throws(() => clientAddresses({ bind }, 1), /needs advertise/);
+  assert.throws(() => clientAddresses({ advertise: "0.0.0.0" }, 1), /by which clients reach/);
 });
 
 test("kafkajs reads earlier records in a group, and commits a compressed transaction after a failover", async (t) => {

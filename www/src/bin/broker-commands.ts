@@ -66,11 +66,19 @@ const HANDLERS: [names: string[], Handler][] = [
 export async function serveCommands(cluster: Cluster, signal: AbortSignal): Promise<void> {
   for await (const line of inputLines(signal)) {
     if (line.trim() === "") continue;
-    const response = await execute(cluster, line.trim()).catch((error: unknown) => `error: ${messageOf(error)}`);
+    const response = await respond(cluster, line);
     if (signal.aborted) return;
-    console.log(response.replaceAll("\n", " "));
+    console.log(response);
   }
 }
+
+const oneLine = (text: string): string => text.replace(/[\r\n]/g, " ");
+
+export const errorResponse = (error: unknown): string => oneLine(`error: ${messageOf(error)}`);
+
+/** Runs a command, and resolves to its one line of response even if it fails. */
+export const respond = (cluster: Cluster, line: string): Promise<string> =>
+  execute(cluster, line.trim()).then(oneLine, errorResponse);
 
 async function execute(cluster: Cluster, line: string): Promise<string> {
   const [name = ""] = line.split(/\s/, 1);

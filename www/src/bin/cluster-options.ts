@@ -1,10 +1,11 @@
 // The options of the commands that start a cluster, and its start.
 
+import { clientAddresses } from "../cluster/addresses.js";
 import { BROKERS_MAX, type Cluster, startCluster } from "../cluster/cluster.js";
 import { nodePlatform } from "../cluster/node-platform.js";
-import type { ClusterOptions, TopicOptions } from "../cluster/types.js";
+import type { ClusterOptions, ListenOptions, TopicOptions } from "../cluster/types.js";
 import { messageOf } from "../error-message.js";
-import { UsageError, integer, pairs } from "./command.js";
+import { UsageError, integer, pairs, portOf } from "./command.js";
 
 export const CLUSTER_OPTIONS = {
   topic: { type: "string", multiple: true },
@@ -16,6 +17,19 @@ export const BROKERS_HELP = `      --brokers <N>                         The num
 export const CLUSTER_HELP = `      --topic <NAME:PARTITIONS[:REPLICAS]>  Create this topic. Can be repeated
       --set <KEY=VALUE>                     Set a key of server.properties on every broker. Can be repeated`;
 
+export const ADDRESS_OPTIONS = {
+  bind: { type: "string" },
+  advertise: { type: "string" },
+} as const;
+
+export const portHelp = (byDefault: number): string =>
+  `      --port <PORT>                         The first broker's port; the others follow. 0 picks free ones [default: ${byDefault}]`;
+
+export const ADDRESS_HELP = `      --bind <ADDRESS>                      Accept Kafka clients on this IP address, or on all with 0.0.0.0. There is no
+                                            authentication [default: 127.0.0.1]
+      --advertise <HOST[:PORT,…]>           The address that clients are told to use, with a proxy's first port or all its
+                                            ports [default: the bound address]`;
+
 export function clusterOptions(values: { brokers?: string; topic?: string[]; set?: string[] }) {
   return {
     brokers: integer("--brokers", values.brokers ?? "1", 1, BROKERS_MAX),
@@ -24,9 +38,26 @@ export function clusterOptions(values: { brokers?: string; topic?: string[]; set
   };
 }
 
-interface Listening {
-  /** The first broker's port. Default: free ports. */
-  port?: number;
+/** Without `port`, the brokers take free ports. `portOption` is its name in errors. */
+export function listenOptions(
+  { port = "0", bind, advertise }: { port?: string; bind?: string; advertise?: string },
+  brokers: number,
+  portOption = "--port",
+): ListenOptions {
+  const options = {
+    port: portOf(port, brokers, portOption),
+    ...(bind !== undefined && { bind }),
+    ...(advertise !== undefined && { advertise }),
+  };
+  try {
+    clientAddresses(options, brokers, { port: portOption, bind: "--bind", advertise: "--advertise" });
+  } catch (error) {
+    throw new UsageError(messageOf(error));
+  }
+  return options;
+}
+
+interface Listening extends ListenOptions {
   /** Says how to choose another port. */
   advice?: string;
   live?: boolean;
@@ -34,17 +65,18 @@ interface Listening {
 
 export async function listeningCluster(
   options: ClusterOptions,
-  { port = 0, advice = "", live = false }: Listening = {},
+  { advice = "", live = false, ...addresses }: Listening = {},
 ): Promise<Cluster> {
   const cluster = await startCluster(options, nodePlatform, { live }).catch((error: unknown) => {
     throw new UsageError(messageOf(error));
   });
   try {
-    await cluster.listen({ port });
+    await cluster.listen(addresses);
     return cluster;
   } catch (cause) {
     await cluster.close();
-    throw new Error(`${messageOf(cause)}\n${advice}`.trim(), { cause });
+    const bindAdvice = addresses.bind === undefined ? "" : "--bind must be an address of this machine. ";
+    throw new Error(`${messageOf(cause)}\n${bindAdvice}${advice}`.trim(), { cause });
   }
 }
 

@@ -6,7 +6,15 @@ import { basename, join } from "node:path";
 import { messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
 import { packagedSite } from "../report/packaged-site.js";
-import { CLUSTER_HELP, CLUSTER_OPTIONS, clusterOptions, listeningCluster } from "./cluster-options.js";
+import {
+  ADDRESS_HELP,
+  ADDRESS_OPTIONS,
+  CLUSTER_HELP,
+  CLUSTER_OPTIONS,
+  clusterOptions,
+  listenOptions,
+  listeningCluster,
+} from "./cluster-options.js";
 import { type Command, UsageError, needsNative, oneOf, parse, portOf } from "./command.js";
 import { compileFile, loadEngine } from "./experiment.js";
 import { interrupted } from "./interrupted.js";
@@ -30,8 +38,9 @@ Options:
                                             free ports [default: ${BROKER_PORT}]
 With --listen:
 ${CLUSTER_HELP}
+${ADDRESS_HELP}
 
-It prints the URL to open, and with --listen then \`ready HOST:PORT,…\`. Ctrl-C stops it.`,
+It prints the URL to open, and with --listen then \`ready HOST:PORT,…\`. The page is always on loopback. Ctrl-C stops it.`,
 
   async execute(args) {
     const options = {
@@ -41,6 +50,7 @@ It prints the URL to open, and with --listen then \`ready HOST:PORT,…\`. Ctrl-
       lang: { type: "string" },
       listen: { type: "string" },
       ...CLUSTER_OPTIONS,
+      ...ADDRESS_OPTIONS,
     } as const;
     const { values, positionals } = parse(withListenPort(args), { options, positionals: 1 });
     const { watch, listen, site = packagedSite } = values;
@@ -54,6 +64,8 @@ It prints the URL to open, and with --listen then \`ready HOST:PORT,…\`. Ctrl-
       throw new UsageError((say) => say.unreadable(watch, say.noSuchFile));
     const isOurSite = existsSync(join(site, "embed.html"));
     if (listen === undefined && (values.topic || values.set)) throw new UsageError("--topic and --set need --listen");
+    if (listen === undefined && (values.bind ?? values.advertise) !== undefined)
+      throw new UsageError("--bind and --advertise need --listen. The page is always on loopback.");
     if (listen !== undefined && watch !== undefined) throw new UsageError("--listen cannot be used with --watch");
     if (listen !== undefined && !isOurSite) throw new UsageError(`--site ${site}: --listen needs its embed.html`);
 
@@ -84,11 +96,14 @@ function withListenPort(args: string[]): string[] {
   return args.map((arg, index) => (arg === "--listen" && lacksValue(index) ? `--listen=${BROKER_PORT}` : arg));
 }
 
-async function startBrokers(listen: string, values: { topic?: string[]; set?: string[] }): Promise<Live> {
+async function startBrokers(
+  listen: string,
+  values: { topic?: string[]; set?: string[]; bind?: string; advertise?: string },
+): Promise<Live> {
   const options = { ...clusterOptions(values), brokers: LIVE_BROKERS };
-  const port = portOf(listen, LIVE_BROKERS, "--listen");
+  const addresses = listenOptions({ ...values, port: listen }, LIVE_BROKERS, "--listen");
   const advice = "Choose another port with --listen PORT, or free ones with --listen 0.";
-  return liveView(await listeningCluster(options, { port, advice, live: true }));
+  return liveView(await listeningCluster(options, { ...addresses, advice, live: true }));
 }
 
 function routesOf(watch: string | undefined, live: Live | undefined): Routes {

@@ -25,7 +25,7 @@ export interface Platform {
   createChannel: CreateChannel;
   /** Milliseconds since the Unix epoch. */
   systemTime: () => number;
-  listen(loop: EventLoop, firstPort: number | undefined): Promise<Listeners>;
+  listen(loop: EventLoop, options: api.ListenOptions): Promise<Listeners>;
   saveReport(path: string, recording: Recording, language: Language): Promise<void>;
 }
 
@@ -76,7 +76,7 @@ export async function startCluster(
   const { EmbeddedCluster } = await loadClusterEngine(platform.loadWasm);
   const clock = new WallClock(startTime, platform.systemTime);
   const engine = new EmbeddedCluster({ ...setup, startTime: clock.startTime });
-  const cluster = new Cluster(new EventLoop(engine, clock, platform.createChannel), platform, record);
+  const cluster = new Cluster(new EventLoop(engine, clock, platform.createChannel), platform, setup);
   try {
     for (const { id } of cluster.brokers) await cluster.started(id);
     await cluster.metadataPropagated();
@@ -91,6 +91,8 @@ export async function startCluster(
 /** The members that `api.Cluster` lacks are for this package only. */
 export class Cluster implements api.Cluster {
   readonly hasRecording: boolean;
+  /** The keys that it was started with. */
+  readonly config: Record<string, string>;
   readonly #loop: EventLoop;
   readonly #platform: Platform;
   readonly #sendGuard: SendGuard;
@@ -100,8 +102,9 @@ export class Cluster implements api.Cluster {
   #listeners: Promise<Listeners> | undefined;
   #addresses: string[] = [];
 
-  constructor(loop: EventLoop, platform: Platform, hasRecording: boolean) {
-    this.hasRecording = hasRecording;
+  constructor(loop: EventLoop, platform: Platform, setup: { record: boolean; config: Record<string, string> }) {
+    this.hasRecording = setup.record;
+    this.config = setup.config;
     this.#loop = loop;
     this.#platform = platform;
     this.#sendGuard = new SendGuard(loop);
@@ -269,10 +272,9 @@ export class Cluster implements api.Cluster {
   }
 
   async listen(options: api.ListenOptions = {}): Promise<string[]> {
-    check.checkOptions("the options of listen", options, ["port"]);
-    const port = options.port === undefined ? 0 : check.firstPort("port", options.port, this.brokers.length);
+    check.checkOptions("the options of listen", options, ["port", "bind", "advertise"]);
     if (this.#listeners) throw new Error("the cluster is already listening");
-    this.#listeners = this.#createInternalTopics().then(() => this.#platform.listen(this.#loop, port || undefined));
+    this.#listeners = this.#createInternalTopics().then(() => this.#platform.listen(this.#loop, options));
     try {
       this.#addresses = (await this.#listeners).addresses;
       return this.addresses;

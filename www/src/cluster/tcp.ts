@@ -1,4 +1,4 @@
-// Serves the brokers on loopback TCP. Each socket is mirrored by a connection of the engine's gateway.
+// Serves the brokers over TCP. Each socket is mirrored by a connection of the engine's gateway.
 
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -6,11 +6,13 @@ import { type AddressInfo, createServer, type Server, type Socket } from "node:n
 import { PassThrough } from "node:stream";
 
 import type { ClusterEvent, EmbeddedCluster } from "../engine/cluster.js";
+import { type ClientAddresses, clientAddresses, hostAndPort } from "./addresses.js";
 import { INT32_MAX } from "./arguments.js";
 import type { Listeners } from "./cluster.js";
 import type { EventLoop } from "./event-loop.js";
 import { type Ipv6Listener, LOOPBACK, listenOnIpv6Too } from "./loopback.js";
 import { realTime } from "./real-time.js";
+import type { ListenOptions } from "./types.js";
 import { warn } from "./warnings.js";
 
 /** A socket is not read while so many of its bytes wait for the broker, which may be paused. */
@@ -31,16 +33,17 @@ interface Connection {
   forwarded: number;
 }
 
-export async function listen(loop: EventLoop, firstPort: number | undefined): Promise<Listeners> {
+export async function listen(loop: EventLoop, options: ListenOptions): Promise<Listeners> {
+  const addresses = clientAddresses(options, loop.engine.brokers().length);
   if (!(await streamsWork(loop))) {
     throw new Error(
       "listen() cannot work while process.nextTick is faked, because Node's sockets need it. " +
         'Leave it out: useFakeTimers({ toNotFake: ["nextTick"] })',
     );
   }
-  const listeners = new TcpListeners(loop);
+  const listeners = new TcpListeners(loop, addresses);
   try {
-    await listeners.start(firstPort);
+    await listeners.start();
   } catch (error) {
     listeners.close();
     throw error;
@@ -74,27 +77,34 @@ function closePort(port: Port): void {
 
 class TcpListeners implements Listeners {
   readonly #loop: EventLoop;
+  readonly #addresses: ClientAddresses;
   /** By broker id. */
   readonly #ports = new Map<number, Port>();
   readonly #connections = new Map<number, Connection>();
   #nextConnection = 0;
   #isServing = false;
 
-  constructor(loop: EventLoop) {
+  constructor(loop: EventLoop, addresses: ClientAddresses) {
     this.#loop = loop;
+    this.#addresses = addresses;
   }
 
   get addresses(): string[] {
-    return [...this.#ports.values()].map(({ number }) => `${LOOPBACK}:${number}`);
+    return this.#advertisedPorts.map((port) => hostAndPort(this.#addresses.advertisedHost, port));
   }
 
-  async start(firstPort: number | undefined): Promise<void> {
+  get #advertisedPorts(): number[] {
+    return this.#addresses.advertisedPorts ?? [...this.#ports.values()].map(({ number }) => number);
+  }
+
+  async start(): Promise<void> {
+    const { firstPort, advertisedHost } = this.#addresses;
     for (const { id } of this.#loop.engine.brokers()) {
-      const port = { number: firstPort === undefined ? 0 : firstPort + id - 1 };
+      const port = { number: firstPort === 0 ? 0 : firstPort + id - 1 };
       this.#ports.set(id, port);
       await this.#bind(id, port);
     }
-    this.#loop.engine.advertise(LOOPBACK, Uint16Array.from([...this.#ports.values()].map(({ number }) => number)));
+    this.#loop.engine.advertise(advertisedHost, Uint16Array.from(this.#advertisedPorts));
     this.#loop.engine.limitSockets(socketsMax());
     this.#loop.onEvent((event) => this.#handle(event));
     this.#loop.onClose = (failure) => {
@@ -118,12 +128,13 @@ class TcpListeners implements Listeners {
   }
 
   async #bind(broker: number, port: Port): Promise<void> {
+    const { bind } = this.#addresses;
     const server = createServer({ noDelay: true }, (socket) => this.#accept(broker, socket));
     port.server = server;
     // Node emits only "close" for a server that is closed before it listens.
     const closed = new Promise((resolve) => server.once("close", resolve));
     try {
-      await Promise.race([once(server.listen(port.number, LOOPBACK), "listening"), closed]);
+      await Promise.race([once(server.listen(port.number, bind), "listening"), closed]);
     } catch (cause) {
       port.server = undefined;
       const { message, code } = cause as NodeJS.ErrnoException;
@@ -133,6 +144,7 @@ class TcpListeners implements Listeners {
     server.on("error", () => {});
     if (!server.listening) return;
     port.number ||= (server.address() as AddressInfo).port;
+    if (![LOOPBACK, "0.0.0.0"].includes(bind)) return;
     port.ipv6 = listenOnIpv6Too(server);
     await port.ipv6.settled;
   }

@@ -248,6 +248,16 @@ export interface Broker {
 export interface ListenOptions {
   /** Broker 1 takes this port, broker 2 the next, and so on. Default: any free ports. */
   port?: number;
+  /**
+   * The IP address on which the brokers accept clients, without authentication. `"0.0.0.0"` stands for every address of
+   * the machine, and needs `advertise`. Default: `"127.0.0.1"`.
+   */
+  bind?: string;
+  /**
+   * The address that clients are told to use: `"HOST"`, or for a proxy with other ports `"HOST:PORT"` with the first of
+   * consecutive ports, or `"HOST:PORT,PORT,…"` with one for each broker. Ports need `port`. Default: the bound address.
+   */
+  advertise?: string;
 }
 
 /**
@@ -323,8 +333,8 @@ export interface Cluster extends AsyncDisposable {
   advance(ms: number): Promise<void>;
 
   /**
-   * Node only. Serves the brokers on loopback and returns `host:port` for each, ordered by id. From then on the clock
-   * follows real time, and the process stays alive until `close()`.
+   * Node only. Serves the brokers, by default on loopback, and returns the advertised `host:port` of each, ordered by
+   * id. From then on the clock follows real time, and the process stays alive until `close()`.
    */
   listen(options?: ListenOptions): Promise<string[]>;
 

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use super::{Outcome, print, topics};
 use crate::native::lab::LabServer;
 use crate::native::lab::live::{BROKERS, Host, start_cluster};
+use crate::native::nodes::AddressOptions;
 use crate::native::os::StopSignals;
 use crate::native::server_settings::split_argument;
 use crate::node::NewTopic;
@@ -42,9 +43,19 @@ pub struct Arguments {
     /// With --listen: set a configuration key on every node
     #[arg(long, value_name = "KEY=VALUE", requires = "listen", conflicts_with = "watch")]
     set: Vec<String>,
+    /// With --listen: accept Kafka clients on this IP address, or on all with 0.0.0.0. There is no authentication. The
+    /// page stays on loopback [default: 127.0.0.1]
+    #[arg(long, value_name = "ADDRESS", requires = "listen", conflicts_with = "watch")]
+    bind: Option<String>,
+    /// With --listen: the address that clients are told to use, with a proxy's first port or all its ports [default: the
+    /// bound address]
+    #[arg(long, value_name = "HOST[:PORT,…]", requires = "listen", conflicts_with = "watch")]
+    advertise: Option<String>,
 }
 
-pub fn execute(Arguments { port, watch, site, listen, topics, set }: Arguments) -> Result<(), Outcome> {
+pub fn execute(
+    Arguments { port, watch, site, listen, topics, set, bind, advertise }: Arguments,
+) -> Result<(), Outcome> {
     let site = find_site(site).map_err(|problem| Outcome::Wrong(format!("{problem}. {HOW_TO_GET_THE_SITE}")))?;
     if let Some(file) = watch.as_ref().filter(|file| !file.is_file()) {
         let message = format!("--watch {}: no such file. Give the path of an experiment file.", file.display());
@@ -55,8 +66,9 @@ pub fn execute(Arguments { port, watch, site, listen, topics, set }: Arguments) 
     }
     crate::native::logging::Options::WARNINGS.install();
     let runtime = super::runtime().map_err(|error| Outcome::failed("cannot start the runtime", error))?;
+    let addresses = AddressOptions { port: listen, bind, advertise };
     runtime.block_on(async {
-        let host = listen.map(|port| start_brokers(port, &set, topics)).transpose()?;
+        let host = listen.map(|_| start_brokers(&addresses, &set, topics)).transpose()?;
         let endpoints = host.as_ref().map(Host::endpoints);
         let signals =
             StopSignals::install().map_err(|error| Outcome::failed("cannot install signal handlers", error))?;
@@ -72,12 +84,14 @@ pub fn execute(Arguments { port, watch, site, listen, topics, set }: Arguments) 
     })
 }
 
-fn start_brokers(first_port: u16, set: &[String], topics: Vec<NewTopic>) -> Result<Host, Outcome> {
+fn start_brokers(addresses: &AddressOptions, set: &[String], topics: Vec<NewTopic>) -> Result<Host, Outcome> {
+    let clients = addresses.check(BROKERS.into(), ["--listen", "--bind", "--advertise"]).map_err(Outcome::Wrong)?;
     let config = set.iter().map(|argument| split_argument(argument)).collect::<Result<_, _>>();
     let cluster = start_cluster(config.map_err(Outcome::wrong)?, topics).map_err(Outcome::Wrong)?;
-    Host::listen(cluster, Some(first_port).filter(|port| *port != 0)).map_err(|(port, error)| {
+    Host::listen(cluster, clients).map_err(|(address, error)| {
         let advice = "Choose another port with --listen PORT, or free ones with --listen 0.";
-        Outcome::Failed(format!("cannot listen on port {port}: {error}. {advice}"))
+        let place = if addresses.bind.is_some() { address.to_string() } else { format!("port {}", address.port) };
+        Outcome::Failed(format!("cannot listen on {place}: {error}. {advice}"))
     })
 }
 

@@ -1,8 +1,9 @@
-//! Reserves loopback ports for the nodes' listeners.
+//! Reserves ports for the nodes' listeners.
 
 use std::collections::BTreeMap;
 use std::io;
 
+use super::ClientAddresses;
 use crate::experiment::Role;
 use crate::native::listener::BoundPort;
 use crate::native::shell::Routes;
@@ -17,32 +18,34 @@ pub const HOST: &str = "127.0.0.1";
 #[derive(Debug)]
 pub struct Ports {
     numbers: BTreeMap<(i32, Role), u16>,
-    /// Where the brokers listen if a proxy has their advertised ports.
+    clients: ClientAddresses,
+    /// Where the brokers listen if a proxy has the ports for clients.
     behind_proxy: Option<Box<Ports>>,
     _held: Vec<BoundPort>,
 }
 
 impl Ports {
-    /// Reserves consecutive ports starting at `first`, or any free ports. An error includes the port that is
+    /// Reserves consecutive loopback ports starting at `first`, or any free ones. An error includes the address that is
     /// unavailable.
-    pub fn reserve(listeners: &[(i32, Role)], first: Option<u16>) -> Result<Ports, (u16, io::Error)> {
-        Ports::reserve_with_proxy(listeners, first, false)
+    pub fn reserve(listeners: &[(i32, Role)], first: Option<u16>) -> Result<Ports, (Address, io::Error)> {
+        Ports::reserve_for_clients(listeners, ClientAddresses::on_loopback(first), false)
     }
 
-    /// With `has_proxy`, each broker gets a second, free port to listen on, which leaves its advertised port to a proxy.
-    pub fn reserve_with_proxy(
+    /// With `has_proxy`, each broker gets a second, free loopback port to listen on, which leaves the port for clients to
+    /// a proxy. Controllers are always on loopback.
+    pub fn reserve_for_clients(
         listeners: &[(i32, Role)],
-        first: Option<u16>,
+        clients: ClientAddresses,
         has_proxy: bool,
-    ) -> Result<Ports, (u16, io::Error)> {
+    ) -> Result<Ports, (Address, io::Error)> {
         let mut numbers = BTreeMap::new();
         let mut held = Vec::new();
         for (offset, listener) in (0..).zip(listeners) {
-            let wanted = match first {
-                None => 0,
-                Some(first) => first.checked_add(offset).ok_or((u16::MAX, io::ErrorKind::InvalidInput.into()))?,
-            };
-            let bound = BoundPort::bind(HOST, wanted).map_err(|error| (wanted, error))?;
+            let host = bound_host(&clients, listener.1);
+            let failed = |port, error: io::Error| (Address { host: host.clone(), port }, error);
+            let wanted = clients.first_port.map_or(Some(0), |first| first.checked_add(offset));
+            let wanted = wanted.ok_or_else(|| failed(u16::MAX, io::Error::other("more ports are needed after it")))?;
+            let bound = BoundPort::bind(&host, wanted).map_err(|error| failed(wanted, error))?;
             numbers.insert(*listener, bound.port);
             held.push(bound);
         }
@@ -50,12 +53,12 @@ impl Ports {
         let behind_proxy = has_proxy.then(|| Ports::reserve(&brokers, None).map(Box::new)).transpose()?;
         // Only Linux lets the node bind a port that is still reserved.
         held.retain(|_| cfg!(target_os = "linux"));
-        Ok(Ports { numbers, behind_proxy, _held: held })
+        Ok(Ports { numbers, clients, behind_proxy, _held: held })
     }
 
     /// Where the node itself listens.
     pub fn direct_address(&self, node: i32, role: Role) -> Address {
-        self.behind_proxy.as_deref().filter(|_| role == Role::Broker).unwrap_or(self).address(node, role)
+        self.behind_proxy.as_deref().filter(|_| role == Role::Broker).unwrap_or(self).bound_address(node, role)
     }
 
     /// The routes that bypass the proxy, if there is one.
@@ -66,8 +69,18 @@ impl Ports {
 
     /// The advertised address.
     pub fn address(&self, node: i32, role: Role) -> Address {
-        Address { host: HOST.to_owned(), port: self.numbers.get(&(node, role)).copied().unwrap_or(0) }
+        let bound = self.bound_address(node, role);
+        if role == Role::Broker { self.clients.advertised(node, bound) } else { bound }
     }
+
+    /// Where connections to the advertised address arrive.
+    pub fn bound_address(&self, node: i32, role: Role) -> Address {
+        Address { host: bound_host(&self.clients, role), port: self.numbers.get(&(node, role)).copied().unwrap_or(0) }
+    }
+}
+
+fn bound_host(clients: &ClientAddresses, role: Role) -> String {
+    if role == Role::Broker { clients.bound_host() } else { HOST.to_owned() }
 }
 
 /// Replaces port 0 with a free port, reserved as in [`Ports`] until the result is dropped. An address that cannot be
@@ -107,6 +120,6 @@ mod tests {
         let (first, ports) = ports.unwrap();
         assert_eq!(ports.address(1, Role::Controller).port, first + 1);
         let _taken = TcpListener::bind((HOST, first + 1)).unwrap();
-        assert_eq!(Ports::reserve(&listeners, Some(first)).unwrap_err().0, first + 1);
+        assert_eq!(Ports::reserve(&listeners, Some(first)).unwrap_err().0.port, first + 1);
     }
 }

@@ -1,4 +1,4 @@
-//! Listens on the brokers' advertised ports, on a thread of its own, and intercepts the requests that arrive there.
+//! Listens on the brokers' ports for clients, on a thread of its own, and intercepts the requests that arrive there.
 //!
 //! Nodes and our own helper clients bypass it with [`Ports::direct_routes`].
 
@@ -27,11 +27,12 @@ pub struct ClientProxy {
     thread: Option<JoinHandle<()>>,
 }
 
-/// A broker's advertised port. It must listen only while the broker serves, so that a broker that is down refuses
+/// A broker's port for clients. It must listen only while the broker serves, so that a broker that is down refuses
 /// connections.
 #[derive(Debug, Clone)]
 pub struct BrokerPort {
-    pub address: Address,
+    pub advertised: Address,
+    address: Address,
     broker: i32,
     target: Target,
     orders: mpsc::UnboundedSender<Order>,
@@ -67,7 +68,8 @@ impl ClientProxy {
             request_bytes_max: config.socket_request_max_bytes.unsigned_abs(),
         };
         let broker = config.node_id;
-        Some(BrokerPort { address: ports.address(broker, Role::Broker), broker, target, orders: self.orders.clone() })
+        let (advertised, address) = (ports.address(broker, Role::Broker), ports.bound_address(broker, Role::Broker));
+        Some(BrokerPort { advertised, address, broker, target, orders: self.orders.clone() })
     }
 }
 

@@ -6,7 +6,7 @@ use super::node::TestNode;
 use super::{Cluster, Error};
 use crate::config::ServerConfig;
 use crate::experiment::Role;
-use crate::native::nodes::{Ports, TemporaryDirectory, topology};
+use crate::native::nodes::{AddressOptions, Ports, TemporaryDirectory, topology};
 use crate::native::os;
 use crate::native::proxy::ClientProxy;
 use crate::native::server_settings::{self, SettingsError};
@@ -35,11 +35,13 @@ pub struct ClusterBuilder {
     controllers: Option<u16>,
     topics: Vec<NewTopic>,
     keys: BTreeMap<String, String>,
+    addresses: AddressOptions,
 }
 
 impl Default for ClusterBuilder {
     fn default() -> ClusterBuilder {
-        ClusterBuilder { brokers: 1, controllers: None, topics: Vec::new(), keys: BTreeMap::new() }
+        let addresses = AddressOptions::default();
+        ClusterBuilder { brokers: 1, controllers: None, topics: Vec::new(), keys: BTreeMap::new(), addresses }
     }
 }
 
@@ -67,19 +69,43 @@ impl ClusterBuilder {
         self
     }
 
+    /// The first broker's port. The other brokers and then the controllers use the next ones. By default, or with 0, all
+    /// use free ports.
+    pub fn port(mut self, first: u16) -> ClusterBuilder {
+        self.addresses.port = Some(first);
+        self
+    }
+
+    /// Accepts clients on this IP address instead of 127.0.0.1. There is no authentication. `0.0.0.0` stands for every
+    /// address of the machine, and needs [`advertise`](ClusterBuilder::advertise).
+    pub fn bind(mut self, address: &str) -> ClusterBuilder {
+        self.addresses.bind = Some(address.to_owned());
+        self
+    }
+
+    /// The address that clients are told to use, by default the bound one.
+    ///
+    /// It is `HOST`, or for a proxy with other ports `HOST:PORT` with the first of consecutive ports, or
+    /// `HOST:PORT,PORT,…` with one for each broker. Ports need [`port`](ClusterBuilder::port).
+    pub fn advertise(mut self, address: &str) -> ClusterBuilder {
+        self.addresses.advertise = Some(address.to_owned());
+        self
+    }
+
     /// Starts the nodes, and waits until they serve and every topic has its leaders. Like `steplog broker`, it raises
     /// the process's soft limit of open files.
     ///
     /// Fails on an invalid value, a misspelled key, a key that differs between nodes (ids, roles, listeners and
-    /// directories), or a topic that the cluster rejects.
+    /// directories), an address that cannot be bound, or a topic that the cluster rejects.
     pub fn start(self) -> Result<Cluster, Error> {
         self.validate()?;
+        let addresses = self.addresses.check(self.brokers, ["port", "bind", "advertise"]).map_err(Error)?;
         os::raise_open_file_limit();
         let directory = TemporaryDirectory::create("test")
             .map_err(|error| Error(format!("cannot create a temporary directory: {error}")))?;
         let roles = topology::roles(self.brokers, self.controllers);
-        let ports = Ports::reserve_with_proxy(&topology::listeners(&roles), None, true)
-            .map_err(|(_, error)| Error(format!("cannot reserve a loopback port: {error}")))?;
+        let ports = Ports::reserve_for_clients(&topology::listeners(&roles), addresses, true)
+            .map_err(|(address, error)| Error(format!("cannot listen on {address}: {error}")))?;
         let proxy = ClientProxy::start(topology::with_role(&roles, Role::Broker).collect())
             .map_err(|error| Error(format!("cannot start the proxy: {error}")))?;
         let nodes = roles.iter().map(|(id, own_roles)| {

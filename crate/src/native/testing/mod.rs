@@ -108,7 +108,7 @@ impl Cluster {
         ClusterBuilder::default()
     }
 
-    /// Every broker's `HOST:PORT`, separated by commas. A broker keeps its port across restarts.
+    /// Every broker's advertised `HOST:PORT`, separated by commas. A broker keeps its port across restarts.
     pub fn bootstrap_servers(&self) -> String {
         self.addresses(self.with_role(Role::Broker))
     }

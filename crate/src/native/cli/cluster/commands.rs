@@ -313,7 +313,7 @@ impl Node {
     fn serve(&mut self, direct_address: String) -> Result<&str, String> {
         let listening = self.port.as_ref().map(BrokerPort::listen).transpose();
         self.listening = listening.inspect_err(|_| self.process.signal(Signal::Kill))?;
-        Ok(self.serves_at.insert(self.port.as_ref().map_or(direct_address, |port| port.address.to_string())))
+        Ok(self.serves_at.insert(self.port.as_ref().map_or(direct_address, |port| port.advertised.to_string())))
     }
 
     fn runs(&self) -> bool {

@@ -9,28 +9,28 @@ use crate::broker::ServerConfig;
 use crate::config::properties;
 use crate::experiment::Role;
 use crate::native::nodes::topology::{MANAGED_KEYS, Roles, keys, listeners, with_role};
-use crate::native::nodes::{HOST, Ports};
+use crate::native::nodes::{ClientAddresses, Ports};
 use crate::native::server_settings::{Sources, UnknownKey};
 
 /// A port for every listener.
-pub fn ports(roles: &Roles, first: Option<u16>, has_proxy: bool) -> Result<Ports, Outcome> {
+pub fn ports(roles: &Roles, clients: ClientAddresses, has_proxy: bool) -> Result<Ports, Outcome> {
     let listeners = listeners(roles);
     let highest_first = (usize::from(u16::MAX) + 1).saturating_sub(listeners.len());
-    if let Some(first) = first.filter(|first| usize::from(*first) > highest_first) {
+    if let Some(first) = clients.first_port.filter(|first| usize::from(*first) > highest_first) {
         return Err(Outcome::Wrong(format!(
             "--port {first}: this cluster needs {} consecutive ports, and the highest port is 65535. Choose \
              {highest_first} or lower.",
             listeners.len()
         )));
     }
-    Ports::reserve_with_proxy(&listeners, first, has_proxy).map_err(|(port, error)| {
+    Ports::reserve_for_clients(&listeners, clients, has_proxy).map_err(|(address, error)| {
         let why = match error.kind() {
             io::ErrorKind::AddrInUse => {
                 "the port is in use. Choose another --port, or omit it to use free ports.".to_owned()
             }
             _ => error.to_string(),
         };
-        Outcome::Failed(format!("cannot listen on {HOST}:{port}: {why}"))
+        Outcome::Failed(format!("cannot listen on {address}: {why}"))
     })
 }
 

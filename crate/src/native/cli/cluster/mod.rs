@@ -17,7 +17,7 @@ use self::commands::{Event, Nodes};
 use self::network::Network;
 use super::{Outcome, memory_limit, print, topics};
 use crate::disk::DiskError;
-use crate::native::nodes::{TemporaryDirectory, topology};
+use crate::native::nodes::{AddressOptions, TemporaryDirectory, topology};
 use crate::native::os::{Signal, StopSignals};
 use crate::native::{file_disk, logging, text};
 use crate::node::NewTopic;
@@ -63,6 +63,17 @@ pub struct Arguments {
     /// The first broker's port. The other brokers and then the controllers use the next ones [default: free ports]
     #[arg(long, value_name = "PORT")]
     port: Option<u16>,
+    /// Accept clients on this IP address, or on all with 0.0.0.0. There is no authentication. Implies --intercept
+    /// [default: 127.0.0.1]
+    #[arg(long, value_name = "ADDRESS")]
+    bind: Option<String>,
+    /// The address that clients are told to use, with a proxy's first port or all its ports. Implies --intercept
+    /// [default: the bound address]
+    #[arg(long, value_name = "HOST[:PORT,…]")]
+    advertise: Option<String>,
+    /// Stop when standard input ends, as it does when the program that writes to it dies.
+    #[arg(long)]
+    until_eof: bool,
     #[command(flatten)]
     log: logging::Options,
 }
@@ -77,7 +88,11 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
 }
 
 async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
-    let Arguments { brokers, controllers, memory, mut topics, directory, links, intercept, port, log, .. } = arguments;
+    let Arguments { brokers, controllers, memory, mut topics, directory, links, port, log, until_eof, .. } = arguments;
+    let addresses = AddressOptions { port, bind: arguments.bind, advertise: arguments.advertise };
+    let addresses = addresses.check(brokers, ["--port", "--bind", "--advertise"]).map_err(Outcome::Wrong)?;
+    // Only the proxy leaves loopback, so replication never depends on the advertised addresses.
+    let intercept = arguments.intercept || addresses.is_custom();
     let timeouts = topology::FAST_FAILOVER.iter().filter(|_| arguments.fast_failover);
     let timeouts = timeouts.map(|(key, value)| format!("{key}={value}"));
     let set: Vec<String> = timeouts.chain(arguments.set).chain(arguments.memory_limit.setting()).collect();
@@ -94,7 +109,7 @@ async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
         error => Outcome::Failed(format!("cannot use --directory {error}")),
     })?;
     let roles = topology::roles(brokers, controllers);
-    let ports = layout::ports(&roles, port.filter(|port| *port != 0), intercept)?;
+    let ports = layout::ports(&roles, addresses, intercept)?;
     let properties = layout::write(&roles, &ports, &set, &directory)?;
     if let Some((_, first)) = properties.first_key_value() {
         logging::warn_about_ignored_keys(&first.config, &first.unknown_keys);
@@ -109,19 +124,20 @@ async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
     let network = Network::start(&roles, ports, links, intercept).await?;
     let (mut nodes, mut events) = Nodes::new(&steplog, &roles, &properties, memory, log, network);
     let outcome = tokio::select! {
-        Err(text) = run(&mut nodes, &mut events, topics) => Err(Outcome::Failed(text)),
+        result = run(&mut nodes, &mut events, topics, until_eof) => result.map_err(Outcome::Failed),
         _ = signals.next() => Ok(()),
     };
     end(&mut nodes, &mut events, &mut signals).await;
     outcome
 }
 
-/// Starts all nodes and handles commands. Returns only if a node fails to start.
+/// Starts all nodes and handles commands. Returns if a node fails to start, or with `until_eof` when the input ends.
 async fn run(
     nodes: &mut Nodes,
     events: &mut mpsc::UnboundedReceiver<Event>,
     topics: Vec<NewTopic>,
-) -> Result<std::convert::Infallible, String> {
+    until_eof: bool,
+) -> Result<(), String> {
     nodes.start_all(events).await?;
     let bootstrap = nodes.bootstrap();
     if !topics.is_empty() {
@@ -131,13 +147,18 @@ async fn run(
     }
     print(&format!("ready {bootstrap}\n"));
     let mut lines = lines_of_stdin();
-    loop {
-        let responses = tokio::select! {
-            Some(line) = lines.recv() => nodes.handle_command(&line).into_iter().collect(),
+    let mut has_input = true;
+    while has_input || !until_eof {
+        let responses: Vec<String> = tokio::select! {
+            line = lines.recv(), if has_input => {
+                has_input = line.is_some();
+                line.and_then(|line| nodes.handle_command(&line)).into_iter().collect()
+            }
             Some(event) = events.recv() => nodes.on_event(event),
         };
         responses.iter().for_each(|response| print(&format!("{response}\n")));
     }
+    Ok(())
 }
 
 /// Shuts every node down cleanly. Kills the rest after a timeout or another signal.
@@ -172,7 +193,7 @@ async fn end(nodes: &mut Nodes, events: &mut mpsc::UnboundedReceiver<Event>, sig
     nodes.signal_all(Signal::Kill);
 }
 
-/// Reads on a thread, because a read of stdin cannot be cancelled. The cluster keeps running after end of input.
+/// Reads on a thread, because a read of stdin cannot be cancelled.
 fn lines_of_stdin() -> mpsc::UnboundedReceiver<String> {
     let (sender, receiver) = mpsc::unbounded_channel();
     std::thread::spawn(move || {

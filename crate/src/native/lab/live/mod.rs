@@ -1,4 +1,4 @@
-//! The host of `steplog lab --listen`: runs an embedded cluster on the real clock, and serves its brokers on loopback.
+//! The host of `steplog lab --listen`: runs an embedded cluster on the real clock, and serves its brokers over TCP.
 //!
 //! One task owns the cluster. The sockets' tasks and the HTTP endpoints send it [`Message`]s.
 
@@ -18,7 +18,7 @@ use tokio::task::JoinHandle;
 use crate::embedded::{BrokerState, BrokerStatus, Cluster, Event, SocketEvent, SocketId, SocketInput};
 use crate::experiment::Role;
 use crate::native::listener::Listener;
-use crate::native::nodes::Ports;
+use crate::native::nodes::{ClientAddresses, Ports};
 use crate::native::server_settings::sockets_max;
 use crate::native::shell::Clock;
 use crate::node::{Address, Duration, Instant};
@@ -61,8 +61,8 @@ pub struct Host {
 }
 
 impl Host {
-    /// Listens on consecutive ports from `first_port`, or on free ones. An error includes the unavailable port.
-    pub fn listen(cluster: Cluster, first_port: Option<u16>) -> Result<Host, (u16, io::Error)> {
+    /// An error includes the unavailable address.
+    pub fn listen(cluster: Cluster, clients: ClientAddresses) -> Result<Host, (Address, io::Error)> {
         let brokers: Vec<_> = cluster.brokers().iter().map(|broker| (broker.id, Role::Broker)).collect();
         let (sender, messages) = mpsc::unbounded_channel();
         let mut host = Host {
@@ -70,7 +70,7 @@ impl Host {
             clock_offset: cluster.now().since(Instant::ZERO),
             start_time_ms: 0,
             cluster,
-            ports: Ports::reserve(&brokers, first_port)?,
+            ports: Ports::reserve_for_clients(&brokers, clients, false)?,
             listeners: BTreeMap::new(),
             sockets: BTreeMap::new(),
             // Each listener holds one while it waits.
@@ -89,7 +89,7 @@ impl Host {
         Ok(host)
     }
 
-    /// By broker id.
+    /// The advertised addresses, by broker id.
     pub fn addresses(&self) -> BTreeMap<i32, Address> {
         self.cluster.brokers().iter().map(|broker| (broker.id, self.ports.address(broker.id, Role::Broker))).collect()
     }
@@ -157,7 +157,7 @@ impl Host {
             }
             Event::BrokersChanged => {
                 for broker in self.cluster.brokers() {
-                    if let Err((port, error)) = self.update_listener(broker) {
+                    if let Err((Address { port, .. }, error)) = self.update_listener(broker) {
                         warn(&format!(
                             "Broker {} cannot listen on port {port}: {error}. Free the port and restart it.",
                             broker.id
@@ -179,14 +179,14 @@ impl Host {
     }
 
     /// Opens or closes a broker's port as it starts or exits. A host without power does not refuse connections.
-    fn update_listener(&mut self, BrokerStatus { id, state, .. }: BrokerStatus) -> Result<(), (u16, io::Error)> {
+    fn update_listener(&mut self, BrokerStatus { id, state, .. }: BrokerStatus) -> Result<(), (Address, io::Error)> {
         if matches!(state, BrokerState::Down | BrokerState::Starting) {
             if let Some(listener) = self.listeners.remove(&id) {
                 listener.abort();
             }
         } else if !self.listeners.contains_key(&id) {
-            let address = self.ports.address(id, Role::Broker);
-            let listener = Listener::bind(&address.host, address.port).map_err(|error| (address.port, error))?;
+            let address = self.ports.bound_address(id, Role::Broker);
+            let listener = Listener::bind(&address.host, address.port).map_err(|error| (address, error))?;
             let accept = socket::accept(id, listener, Arc::clone(&self.socket_permits), self.sender.clone());
             self.listeners.insert(id, tokio::spawn(accept));
         }

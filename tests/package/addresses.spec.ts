@@ -1,0 +1,77 @@
+// Brokers behind a proxy, and the end of a broker whose input ends. Every address here is on loopback.
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Server } from "node:net";
+import { join } from "node:path";
+
+import { steplog as nativeBinary } from "../support/binary.mjs";
+import { isLinux } from "../support/platform.mjs";
+import { expect, responseTo, test } from "./fixtures.ts";
+import { sendOrders } from "./kafkajs.ts";
+import { bin, installed, newDirectory, start } from "./project.ts";
+
+const BOUND = "127.0.0.2";
+const BROKERS = 3;
+const LAB = ["lab", "--port=0", `--site=${join(installed, "dist/site")}`];
+
+/** Each is followed by the first broker's port. */
+const SERVERS: Record<string, [program: string, ...args: string[]]> = {
+  "npm: broker": ["node", bin, "broker", `--brokers=${BROKERS}`, "--port"],
+  "npm: lab": ["node", bin, ...LAB, "--listen"],
+  "native: cluster": [nativeBinary, "cluster", String(BROKERS), "--memory", "--port"],
+  "native: lab": [nativeBinary, ...LAB, "--listen"],
+};
+
+const portOf = (server: Server): number => (server.address() as AddressInfo).port;
+
+/** Forwards free ports of 127.0.0.1 to consecutive ones of BOUND. */
+async function startProxy(firstTarget: number) {
+  const proxy = { forwarded: "", ports: [] as number[], close: () => servers.forEach((server) => server.close()) };
+  const servers = Array.from({ length: BROKERS }, (_, index) =>
+    createServer((client) => {
+      const broker = connect(firstTarget + index, BOUND);
+      client.on("data", (bytes) => (proxy.forwarded += bytes.toString("latin1")));
+      client.on("error", () => broker.destroy()).pipe(broker);
+      broker.on("error", () => client.destroy()).pipe(client);
+    }).listen(0, "127.0.0.1"),
+  );
+  await Promise.all(servers.map((server) => once(server, "listening")));
+  proxy.ports = servers.map(portOf);
+  return proxy;
+}
+
+Object.entries(SERVERS).forEach(([name, [program, ...args]], index) => {
+  test(`${name} serves a client through a proxy with other ports`, async () => {
+    test.skip(!isLinux, `Only Linux is known to have ${BOUND}`);
+    // Below the ports that the system hands out, and different for each test and each run of the suite.
+    const first = 24_000 + (process.ppid % 200) * 40 + index * 10;
+    const proxy = await startProxy(first);
+    const options = [`--bind=${BOUND}`, `--advertise=127.0.0.1:${proxy.ports.join()}`, "--topic=orders:1"];
+    const server = start(newDirectory(), program, ...args, String(first), ...options);
+    try {
+      const advertised = proxy.ports.map((port) => `127.0.0.1:${port}`);
+      await expect.poll(() => server.output.stdout + server.output.stderr).toContain(`ready ${advertised.join()}\n`);
+      // The replicated topic exists, and no broker needed the proxy for that.
+      expect(proxy.forwarded).toBe("");
+      if (name.endsWith("lab")) expect(server.output.stdout).toMatch(/^http:\/\/127\.0\.0\.1:/);
+
+      // Only the advertised address can lead this client to the proxy.
+      await sendOrders([`${BOUND}:${first}`], ["through the proxy"]);
+      expect(proxy.forwarded).toContain("through the proxy");
+    } finally {
+      await server.stop();
+      proxy.close();
+    }
+  });
+});
+
+for (const [build, program, ...args] of [
+  ["npm", "node", bin, "broker", "--port=0"],
+  ["native", nativeBinary, "cluster", "1", "--memory"],
+] as const)
+  test(`${build}: --until-eof stops the cluster at the end of its input, even with a paused broker`, async () => {
+    const server = start(newDirectory(), program, ...args, "--until-eof");
+    await expect.poll(() => server.output.stdout).toMatch(/^ready .*\n/);
+    await responseTo(server, "pause 1");
+    server.input.end();
+    expect(await server.ended).toMatchObject({ status: 0 });
+  });
