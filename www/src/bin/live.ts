@@ -1,12 +1,12 @@
 // The endpoints through which the page follows and controls the cluster of `steplog lab --listen` and `npm start`.
 
-import { randomBytes, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { buffer } from "node:stream/consumers";
 
 import type { Cluster } from "../cluster/cluster.js";
 import { textsOf } from "../error-message.js";
 import type { Reply, Routes } from "./site-server.js";
+import { isToken, newToken } from "./token.js";
 
 export const LIVE_BROKERS = 3;
 export const LIVE_NOTICE = "Data is kept in memory, and by default only the newest 4 MiB of each partition.";
@@ -33,7 +33,7 @@ const ENDPOINTS = new Map<string, Endpoint>([
 
 /** `cluster` was started with `live`. */
 export function liveView(cluster: Cluster): Live {
-  const token = randomBytes(16).toString("hex");
+  const token = newToken();
   const routes: Routes = (path, request) => {
     const endpoint = ENDPOINTS.get(path);
     return endpoint && (refusal(request, token) ?? endpoint(cluster, request));
@@ -46,8 +46,7 @@ function refusal({ method, headers }: IncomingMessage, token: string): Reply | u
   if (method !== "POST") return { status: 405, body: "This path only serves POST." };
   if (headers.origin !== `http://${headers.host}`)
     return { status: 403, body: "Only this server's own pages may use its cluster." };
-  const [given, expected] = [Buffer.from(headers.authorization ?? ""), Buffer.from(`Bearer ${token}`)];
-  if (given.length === expected.length && timingSafeEqual(given, expected)) return undefined;
+  if (isToken(headers.authorization ?? "", `Bearer ${token}`)) return undefined;
   return { status: 401, body: "Open the URL that `steplog lab` printed at its start." };
 }
 

@@ -1,0 +1,119 @@
+// Lets the test helpers in testing/ use a cluster that they did not start, as under `steplog sweep`.
+//
+// STEPLOG_CONTROL is `PORT:TOKEN`. A helper connects to that port on 127.0.0.1, and sends one line: the token and the
+// options that it would give to `steplog broker`, separated by tabs. From then on the connection is like that command's
+// standard input and output: `ready HOST:PORT,…` or `error: …`, and then one line in response to each command.
+
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Socket } from "node:net";
+import { createInterface } from "node:readline";
+
+import type { Cluster } from "../cluster/cluster.js";
+import { KafkaError } from "../cluster/kafka-error.js";
+import { LOOPBACK } from "../cluster/loopback.js";
+import { errorResponse, respond } from "./broker-commands.js";
+import { brokerOptions } from "./broker.js";
+import { isToken, newToken } from "./token.js";
+
+/** Far above any line of options or command. */
+const LINE_BYTES_MAX = 1 << 20;
+const LINE_FEED = 10;
+
+/** The command that ends a fault, by the first word of the response that reported it. Both take the same id. */
+const REPAIRS = new Map([
+  ["injected", "cancel"],
+  ["killed", "restart"],
+  ["stopped", "restart"],
+  ["powered-off", "restart"],
+  ["paused", "resume"],
+  ["isolated", "heal"],
+]);
+
+/** Call `close` before closing the cluster. Any number of processes can connect, at once or in turn. */
+export async function serveControl(cluster: Cluster): Promise<{ env: Record<string, string>; close(): void }> {
+  const token = newToken();
+  const sessions = new Map<Socket, Promise<void>>();
+  const server = createServer({ noDelay: true }, (socket) => {
+    // A test does not start until the faults of those before it have ended.
+    const earlierRepaired = () => Promise.all([...sessions].flatMap(([other, done]) => (other.readable ? [] : done)));
+    const session = serveHelper(cluster, socket, { token, earlierRepaired }).finally(() => sessions.delete(socket));
+    sessions.set(socket, session);
+  });
+  await once(server.listen(0, LOOPBACK), "listening");
+  // A failed accept affects only that helper.
+  server.on("error", () => {});
+  return {
+    env: { STEPLOG_CONTROL: `${(server.address() as AddressInfo).port}:${token}` },
+    close() {
+      server.close();
+      for (const socket of sessions.keys()) socket.destroy();
+    },
+  };
+}
+
+/** Resolves when the helper has disconnected, and the faults that it caused have ended. */
+async function serveHelper(
+  cluster: Cluster,
+  socket: Socket,
+  { token, earlierRepaired }: { token: string; earlierRepaired: () => Promise<unknown> },
+): Promise<void> {
+  const repairs: string[] = [];
+  let isReady = false;
+  for await (const line of linesOf(socket)) {
+    if (isReady) {
+      const response = await respond(cluster, line);
+      const [word = "", id] = response.split(" ", 2);
+      if (REPAIRS.has(word)) repairs.push(`${REPAIRS.get(word)} ${id}`);
+      socket.write(`${response}\n`);
+      continue;
+    }
+    try {
+      const [given = "", ...args] = line.split("\t");
+      if (!isToken(given, token)) throw new Error("STEPLOG_CONTROL is not from this sweep. Unset it.");
+      if (socket.readable) await earlierRepaired();
+      await prepare(cluster, args);
+      socket.write(`ready ${cluster.addresses.join(",")}\n`);
+      isReady = true;
+    } catch (error) {
+      socket.write(`${errorResponse(error)}\n`);
+      break;
+    }
+  }
+  socket.destroySoon();
+  // An isolated broker cannot restart. A repair that the test has already made fails, which is harmless.
+  const isRestart = (repair: string): number => Number(repair.startsWith("restart"));
+  for (const repair of repairs.sort((a, b) => isRestart(a) - isRestart(b))) await respond(cluster, repair);
+}
+
+async function* linesOf(socket: Socket): AsyncGenerator<string> {
+  const lines = createInterface({ input: socket });
+  let lineBytes = 0;
+  socket.on("error", () => {}).on("close", () => lines.close());
+  socket.on("data", (bytes) => {
+    lineBytes = bytes.includes(LINE_FEED) ? 0 : lineBytes + bytes.length;
+    if (lineBytes > LINE_BYTES_MAX) socket.destroy();
+  });
+  try {
+    yield* lines;
+  } catch {
+    // The connection of a killed process may be reset.
+  }
+}
+
+/** Checks that the cluster has the brokers and settings that a test needs, and creates its missing topics. */
+async function prepare(cluster: Cluster, args: string[]): Promise<void> {
+  const { brokers, topics, config } = brokerOptions(args).cluster;
+  const missing = [
+    ...(brokers > cluster.brokers.length ? [`--brokers ${brokers}`] : []),
+    ...Object.entries(config).flatMap(([key, value]) => (cluster.config[key] === value ? [] : `--set ${key}=${value}`)),
+  ];
+  if (missing.length > 0) throw new Error(`this test needs ${missing.join(" ")}. Add that to the sweep's options.`);
+  for (const { name, ...topic } of topics) {
+    if (cluster.loop.engine.topicNames().includes(name)) continue;
+    await cluster.createTopic(name, topic).catch((error: unknown) => {
+      // Another test has just created it.
+      if (!(error instanceof KafkaError && error.name === "TopicExistsException")) throw error;
+    });
+  }
+  await cluster.metadataPropagated();
+}
