@@ -1,8 +1,8 @@
 // `npm run test:examples [-- PART… --binary PATH --tarball PATH]`: runs the examples of docs/test/your-tests.md, and
 // installs the crate.
 //
-// The parts are rust, pytest, junit, package and git. Without arguments all but git run. Each example runs in a copy
-// outside the checkout. pytest and junit run twice: with --binary or a release build, and with --tarball or `npm pack`.
+// The parts are rust, pytest, junit, spring, go, package and git. Without arguments all but git run. Each example runs in
+// a copy outside the checkout. The test helpers come from --tarball or `npm pack`, and also run --binary or a quick build.
 import assert from "node:assert/strict";
 import { type SpawnSyncOptions, spawnSync } from "node:child_process";
 import { cpSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
@@ -15,6 +15,7 @@ import { buildSteplog, steplog } from "../support/binary.mjs";
 import * as install from "../support/install.mjs";
 import { executable, isWindows } from "../support/platform.mjs";
 import { startSteplog, temporaryDirectory } from "../support/processes.mjs";
+import { Project } from "../testing/checks.ts";
 
 const cache = join(root, "target/examples");
 // Cargo takes an unpacked package for a member of our workspace unless it is in a directory named target/package.
@@ -50,9 +51,9 @@ function copyOf(example: string) {
   return directory;
 }
 
-function withBinary() {
+function nativeBinary() {
   if (!values.binary) buildSteplog();
-  return { ...process.env, STEPLOG: resolve(values.binary ?? steplog) };
+  return resolve(values.binary ?? steplog);
 }
 
 let tarball = values.tarball;
@@ -65,8 +66,11 @@ function withPackage(cwd: string) {
     tarball = join(directory, ...readdirSync(directory));
   }
   npm(["install", "--no-audit", "--no-fund", resolve(tarball)], cwd);
-  return { ...process.env, STEPLOG: "" };
+  return new Project(cwd);
 }
+
+const JAVA_TESTS = "src/test/java/example";
+const maven = (...args: string[]) => ["mvn", "-B", "-q", "test", "-DfailIfNoTests", ...args];
 
 /** Returns the installed binary. */
 function cargoInstall(...source: string[]) {
@@ -111,29 +115,56 @@ const parts: Record<string, () => void | Promise<void>> = {
     cargo(["test", "--manifest-path", manifest]);
   },
 
-  pytest() {
+  async pytest() {
     const cwd = copyOf("pytest");
     const python = join(cache, "python", isWindows ? "Scripts/python.exe" : "bin/python");
     if (!existsSync(python)) run(isWindows ? "python" : "python3", ["-m", "venv", join(cache, "python")]);
     run(python, ["-m", "pip", "install", "-q", "--disable-pip-version-check", "-r", "requirements.txt"], { cwd });
-    run(python, ["-m", "pytest", "-q"], { cwd, env: withBinary() });
-    const env = withPackage(cwd);
-    run(python, ["-m", "pytest", "-q"], { cwd, env });
-    assert.ok(!existsSync(join(cwd, "reports")));
+    const pytest = [python, "-m", "pytest", "-q"];
+    const only = (test: string) => [...pytest, `test_checks.py::test_${test}`];
+    const [project, binary] = [withPackage(cwd), nativeBinary()];
+    project.passes(pytest);
+    project.passes(pytest, binary);
 
-    const passing = readFileSync(join(cwd, "test_lost_response.py"), "utf8");
-    writeFileSync(join(cwd, "test_failing.py"), passing.replace('idempotence": True', 'idempotence": False'));
-    const { stdout } = spawnSync(python, ["-m", "pytest", "-q", "test_failing.py"], { cwd, env, encoding: "utf8" });
-    assert.ok(stdout.includes("assert [1, 2] == [0, 1]"), stdout);
-    const report = /^saved (.+)$/m.exec(stdout)?.[1];
-    assert.ok(report && readFileSync(report, "utf8").includes("data-report"), stdout);
+    project.add("test_checks.py");
+    project.passes(only("bad_input"));
+    project.savesReport(only("fails"));
+    await project.leavesNoBroker(only("dies"));
+    await project.leavesNoBroker(only("dies"), binary);
   },
 
-  junit() {
+  async junit() {
     install.java();
-    const cwd = copyOf("junit");
-    for (const env of [withBinary(), withPackage(cwd)])
-      run("mvn", ["-B", "-q", "test", "-DfailIfNoTests"], { cwd, env });
+    const project = withPackage(copyOf("junit"));
+    project.passes(maven());
+    project.passes(maven(), nativeBinary());
+
+    project.add("ChecksTest.java", JAVA_TESTS);
+    project.passes(maven("-Dtest=ChecksTest#badInput"));
+    project.savesReport(maven("-Dtest=ChecksTest#fails"));
+    await project.leavesNoBroker(maven("-Dtest=ChecksTest#dies"));
+  },
+
+  spring() {
+    install.java();
+    const project = withPackage(copyOf("spring"));
+    project.add("SpringChecksTest.java", JAVA_TESTS);
+    // Two classes, of which the second gets the first one's application.
+    project.passes(maven("-Dtest=*Test#anOrder*"));
+    project.savesReport(maven("-Dtest=SpringChecksTest#fails"));
+  },
+
+  async go() {
+    const project = withPackage(copyOf("go"));
+    // Go would not run a test again that has passed.
+    const go = ["go", "test", "-count=1"];
+    project.passes(go);
+    project.passes(go, nativeBinary());
+
+    project.add("checks_test.go");
+    project.passes([...go, "-run=TestBadInput"]);
+    project.savesReport([...go, "-run=TestFails"]);
+    await project.leavesNoBroker([...go, "-run=TestDies"]);
   },
 
   async package() {

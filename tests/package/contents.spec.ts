@@ -20,7 +20,7 @@ test("the package has no dependencies, and its build has no sources or duplicate
   expect(readdirSync(join(project, "node_modules")).filter((name) => !name.startsWith("."))).toEqual(["steplog"]);
   expect(readdirSync(installed).sort()).toEqual([
     ...["ARCHITECTURE.md", "CONTRIBUTING.md", "LICENSE", "NOTICE", "README.md", "README.zh.md"],
-    ...["dist", "docs", "package.json", "tests"],
+    ...["dist", "docs", "package.json", "testing", "tests"],
   ]);
   const files = filesBelow(installed).filter((file) => file.startsWith("dist/"));
   // `steplog new --from` copies the lessons.
@@ -34,10 +34,10 @@ test("the package has no dependencies, and its build has no sources or duplicate
   expect(read("dist/site/index.html")).not.toContain("book/");
 });
 
-test("the package has the manual's sources and the examples, without their runner or build output", async () => {
-  const listed = await run(root, "git", "ls-files", "-zco", "--exclude-standard", "docs", "tests/examples");
+test("the package has the manual's sources, the test helpers and the examples, without their runner or build output", async () => {
+  const listed = await run(root, "git", "ls-files", "-zco", "--exclude-standard", "docs", "testing", "tests/examples");
   const wanted = listed.split("\0").filter((file) => !/^$|\.gitignore$|examples\/run\.ts$/.test(file));
-  expect(filesBelow(installed).filter((file) => /^(docs|tests)\//.test(file))).toEqual(wanted.sort());
+  expect(filesBelow(installed).filter((file) => /^(docs|testing|tests)\//.test(file))).toEqual(wanted.sort());
 });
 
 test("`steplog lab` serves the manual with its search, and the schema", async ({ page, request, servers }) => {

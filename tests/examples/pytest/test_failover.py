@@ -1,8 +1,10 @@
 from contextlib import closing
 
+import pytest
 from confluent_kafka import Consumer, Producer
 
 
+@pytest.mark.steplog("--topic=orders:1", brokers=3)
 def test_orders_survive_the_loss_of_their_leader(kafka):
     config = {"bootstrap.servers": kafka.bootstrap_servers}
     producer = Producer({**config, "enable.idempotence": True})

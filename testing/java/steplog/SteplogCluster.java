@@ -1,0 +1,201 @@
+package steplog;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.opentest4j.TestAbortedException;
+
+/**
+ * A Kafka cluster for a field with {@code @RegisterExtension}. Under a sweep it is the sweep's cluster.
+ *
+ * <p>An instance field has a new cluster for each test. A static field has one until {@link #close} or the end of the
+ * JVM, because Spring keeps a test's application running for later test classes. docs/test/your-tests.md is the manual.
+ */
+public final class SteplogCluster implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AutoCloseable {
+    private static final String BIN = "node_modules/steplog/dist/bin.js";
+    private static final String REPORTS = "steplog-reports";
+
+    private final String control = System.getenv().getOrDefault("STEPLOG_CONTROL", "");
+    private final int brokers;
+    private final List<String> options;
+    private boolean isShared;
+    /** Null under a sweep. */
+    private Process process;
+    private OutputStream input;
+    private BufferedReader output;
+    /** Null while there is no cluster. */
+    private String bootstrapServers;
+
+    /** The options are those of {@code steplog broker}, such as {@code --topic=orders:1}. */
+    public SteplogCluster(int brokers, String... options) {
+        this.brokers = brokers;
+        this.options = List.of(options);
+    }
+
+    /** Starts the cluster if necessary, because Spring can ask before any callback of this extension. */
+    public synchronized String bootstrapServers() {
+        if (bootstrapServers == null) {
+            try {
+                if (control.isEmpty()) {
+                    start();
+                } else {
+                    connect();
+                }
+                bootstrapServers = readLine().substring("ready ".length());
+            } catch (RuntimeException error) {
+                close();
+                throw error;
+            }
+        }
+        return bootstrapServers;
+    }
+
+    /** Runs a command such as "kill 2" or "inject cut-after api=Produce", and returns its response. */
+    public synchronized String command(String line) {
+        if (line.isBlank()) {
+            throw new IllegalArgumentException("steplog: expected a command, such as `kill 2`");
+        }
+        bootstrapServers();
+        writeLine(line);
+        return readLine();
+    }
+
+    /** Stops the cluster. A sweep's keeps running. */
+    @Override
+    public synchronized void close() {
+        try {
+            if (input != null) {
+                input.close();
+            }
+        } catch (IOException exited) {
+            // There is nothing left to stop.
+        }
+        if (process != null) {
+            process.onExit().join();
+        }
+        process = null;
+        input = null;
+        bootstrapServers = null;
+    }
+
+    /** JUnit calls this only for a static field, or under {@code Lifecycle.PER_CLASS}. */
+    @Override
+    public synchronized void beforeAll(ExtensionContext context) {
+        isShared = true;
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        bootstrapServers();
+    }
+
+    @Override
+    public synchronized void afterEach(ExtensionContext context) {
+        boolean hasFailed = context.getExecutionException().filter(e -> !(e instanceof TestAbortedException)).isPresent();
+        // A sweep saves its own reports.
+        if (hasFailed && process != null) {
+            System.err.println(saveReport(context));
+        }
+        if (!isShared) {
+            close();
+        }
+    }
+
+    private String saveReport(ExtensionContext context) {
+        // The hash tells the invocations of a parameterized test apart.
+        String name = String.format("%s-%s-%08x.html", context.getRequiredTestClass().getSimpleName(),
+                context.getRequiredTestMethod().getName(), context.getUniqueId().hashCode());
+        try {
+            return command("save-report " + Path.of(REPORTS, name).toAbsolutePath());
+        } catch (RuntimeException error) {
+            return "no report: " + error.getMessage();
+        }
+    }
+
+    private void start() {
+        String binary = System.getenv().getOrDefault("STEPLOG", "");
+        List<String> command = new ArrayList<>(binary.isEmpty()
+                ? List.of("node", findBin().toString(), "broker", "--brokers=" + brokers, "--port=0", "--record")
+                : List.of(binary, "cluster", "" + brokers, "--intercept", "--fast-failover", "--log-level=warn"));
+        // The system closes the pipe however the JVM ends, and the broker then exits.
+        command.add("--until-eof");
+        command.addAll(options);
+        try {
+            process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        } catch (IOException error) {
+            throw new UncheckedIOException("steplog: cannot run " + command.get(0)
+                    + ". Put Node on PATH, or the path of the native binary in STEPLOG.", error);
+        }
+        use(process.getOutputStream(), process.getInputStream());
+    }
+
+    private static Path findBin() {
+        Path start = Path.of("").toAbsolutePath();
+        for (Path directory = start; directory != null; directory = directory.getParent()) {
+            if (Files.exists(directory.resolve(BIN))) {
+                return directory.resolve(BIN);
+            }
+        }
+        throw new IllegalStateException("steplog: install the npm package in " + start + " or a directory above it");
+    }
+
+    private void connect() {
+        String[] portAndToken = control.split(":", 2);
+        try {
+            Socket socket = new Socket("127.0.0.1", Integer.parseInt(portAndToken[0]));
+            use(socket.getOutputStream(), socket.getInputStream());
+        } catch (IOException | IllegalArgumentException error) {
+            throw new IllegalStateException("steplog: STEPLOG_CONTROL names no running sweep. Unset it.", error);
+        }
+        List<String> words = new ArrayList<>(List.of(portAndToken[portAndToken.length - 1], "--brokers=" + brokers));
+        words.addAll(options);
+        writeLine(String.join("\t", words));
+    }
+
+    private void use(OutputStream commands, InputStream responses) {
+        input = commands;
+        output = new BufferedReader(new InputStreamReader(responses, UTF_8));
+    }
+
+    private void writeLine(String line) {
+        if (line.contains("\n") || line.contains("\r")) {
+            throw new IllegalArgumentException("steplog: a command or an option cannot contain a line break");
+        }
+        try {
+            input.write((line + "\n").getBytes(UTF_8));
+            input.flush();
+        } catch (IOException error) {
+            throw new UncheckedIOException("steplog has exited; see its stderr", error);
+        }
+    }
+
+    private String readLine() {
+        String line;
+        try {
+            line = output.readLine();
+        } catch (IOException error) {
+            throw new UncheckedIOException("steplog has exited; see its stderr", error);
+        }
+        if (line == null) {
+            throw new IllegalStateException("steplog has exited; see its stderr");
+        }
+        if (line.startsWith("error: ")) {
+            throw new IllegalStateException("steplog: " + line.substring("error: ".length()));
+        }
+        return line;
+    }
+}
