@@ -125,12 +125,14 @@ const parts: Record<string, () => void | Promise<void>> = {
     const [project, binary] = [withPackage(cwd), nativeBinary()];
     project.passes(pytest);
     project.passes(pytest, binary);
+    project.sweep(pytest);
 
     project.add("test_checks.py");
     project.passes(only("bad_input"));
     project.savesReport(only("fails"));
     await project.leavesNoBroker(only("dies"));
     await project.leavesNoBroker(only("dies"), binary);
+    assert.match(project.sweep(only("duplicates"), 1), /duplicate: 1 record/);
   },
 
   async junit() {
@@ -138,6 +140,7 @@ const parts: Record<string, () => void | Promise<void>> = {
     const project = withPackage(copyOf("junit"));
     project.passes(maven());
     project.passes(maven(), nativeBinary());
+    project.sweep(maven());
 
     project.add("ChecksTest.java", JAVA_TESTS);
     project.passes(maven("-Dtest=ChecksTest#badInput"));
@@ -152,6 +155,7 @@ const parts: Record<string, () => void | Promise<void>> = {
     // Two classes, of which the second gets the first one's application.
     project.passes(maven("-Dtest=*Test#anOrder*"));
     project.savesReport(maven("-Dtest=SpringChecksTest#fails"));
+    project.sweep(maven("-Dtest=BillingTest"));
   },
 
   async go() {
@@ -160,6 +164,7 @@ const parts: Record<string, () => void | Promise<void>> = {
     const go = ["go", "test", "-count=1"];
     project.passes(go);
     project.passes(go, nativeBinary());
+    project.sweep(["go", "test", "./..."]);
 
     project.add("checks_test.go");
     project.passes([...go, "-run=TestBadInput"]);

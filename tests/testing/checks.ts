@@ -49,6 +49,15 @@ export class Project {
     while (await accepts(Number(port))) await sleep(50, undefined, { signal });
   }
 
+  /** Fails the first Produce request. A sweep exits with 0 only if the command has used its cluster. */
+  sweep(command: string[], status = 0): string {
+    const options = ["--brokers=3", "--api=Produce", "--runs=1", "--timeout=600"];
+    return this.#run(
+      [process.execPath, "node_modules/steplog/dist/bin.js", "sweep", ...options, "--", ...command],
+      status,
+    );
+  }
+
   #run([program = "", ...args]: string[], expectedStatus: number, binary = ""): string {
     // Without a sweep, this variable may name a real cluster, which a helper must ignore.
     const env = { ...process.env, STEPLOG: binary, KAFKA_BOOTSTRAP_SERVERS: "not for tests" };
