@@ -62,8 +62,9 @@ export class Injection {
     await Promise.all(followers.map((id) => cluster.pause(id)));
     await cluster.advance(FAILOVER_HOLD_MS);
     await cluster.loop.sleep(FOLLOWERS_LAG_MS);
-    await cluster.kill(held.broker);
-    await Promise.all(followers.map((id) => cluster.resume(id)));
+    // A test may have stopped one of them itself.
+    await Promise.allSettled([cluster.kill(held.broker)]);
+    await Promise.allSettled(followers.map((id) => cluster.resume(id)));
     await cluster.advance(cluster.loop.engine.sessionTimeout());
     await cluster.restart(held.broker);
   }

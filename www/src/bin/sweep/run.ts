@@ -4,6 +4,7 @@ import type { Cluster } from "../../cluster/cluster.js";
 import { type Examination, examine } from "../../cluster/recording.js";
 import { listeningCluster } from "../cluster-options.js";
 import { UsageError } from "../command.js";
+import { serveControl } from "../control-socket.js";
 import { Application, SETTLE_MS } from "./application.js";
 import { type Outcome, runToEnd } from "./child.js";
 import type { Fault } from "./fault.js";
@@ -35,12 +36,14 @@ export async function withRun<T>(
   inspect: (run: Run) => Promise<T>,
 ): Promise<T> {
   const begun = performance.now();
-  const cluster = await listeningCluster({ ...sweep.cluster, record: true });
+  const cluster = await listeningCluster({ ...sweep.cluster, record: true }, sweep.addresses);
+  const control = await serveControl(cluster);
   try {
-    const env = { KAFKA_BOOTSTRAP_SERVERS: cluster.addresses.join(",") };
+    const env = { KAFKA_BOOTSTRAP_SERVERS: cluster.addresses.join(","), ...control.env };
     const run = await execute(sweep, fault, cluster, env);
     return await inspect({ ...run, fault, cluster, seconds: (performance.now() - begun) / 1000 });
   } finally {
+    control.close();
     await cluster.close();
   }
 }

@@ -1,6 +1,6 @@
 // What the command line of a sweep asks for.
 
-import type { ClusterOptions } from "../../cluster/types.js";
+import type { ClusterOptions, ListenOptions } from "../../cluster/types.js";
 import type { Fault, Kind } from "./fault.js";
 
 export interface Sweep {
@@ -13,6 +13,7 @@ export interface Sweep {
   idleMs: number;
   timeoutMs: number;
   cluster: ClusterOptions;
+  addresses: ListenOptions;
   kinds: Kind[];
   /** Empty for all. */
   apis: string[];

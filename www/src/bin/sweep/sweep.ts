@@ -5,7 +5,16 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 
 import { messageOf } from "../../error-message.js";
-import { BROKERS_HELP, CLUSTER_HELP, CLUSTER_OPTIONS, clusterOptions } from "../cluster-options.js";
+import {
+  ADDRESS_HELP,
+  ADDRESS_OPTIONS,
+  BROKERS_HELP,
+  CLUSTER_HELP,
+  CLUSTER_OPTIONS,
+  clusterOptions,
+  listenOptions,
+  portHelp,
+} from "../cluster-options.js";
 import { type Command, UsageError, integer, oneOf, parse } from "../command.js";
 import { interrupted } from "../interrupted.js";
 import { type Fault, KINDS, parseFault } from "./fault.js";
@@ -49,6 +58,8 @@ Options:
       --junit <FILE>                        Also write it as JUnit XML
 ${BROKERS_HELP}
 ${CLUSTER_HELP}
+${portHelp(0)}
+${ADDRESS_HELP}
 
 It prints each run that fails, and then exits with 1. So does an incomplete sweep.
 Without --check, a run fails if the command does, or if the fault causes a finding of harm.`,
@@ -89,6 +100,8 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
   const { values } = parse(args.slice(0, end), {
     options: {
       ...CLUSTER_OPTIONS,
+      ...ADDRESS_OPTIONS,
+      port: text,
       brokers: text,
       faults: { type: "string", multiple: true },
       setup: text,
@@ -129,6 +142,7 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
     idleMs: 1000 * integer("--idle", idle, 1, TIMEOUT_SECONDS_MAX),
     timeoutMs: 1000 * integer("--timeout", timeout, 1, TIMEOUT_SECONDS_MAX),
     cluster,
+    addresses: listenOptions(values, cluster.brokers),
     kinds,
     apis: api,
     runsMax: integer("--runs", runs, 1, RUNS_MAX),
