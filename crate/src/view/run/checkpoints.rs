@@ -90,7 +90,11 @@ impl Run {
             }
             return;
         }
-        let is_due = self.is_keyframe_due(CHECKPOINT_EVERY) || self.bytes_since_keyframe > CHECKPOINT_BYTES_MAX;
+        // A real client can have thousands of sends in flight, and a checkpoint copies each.
+        let is_too_costly = self.frontier().is_hosted()
+            && self.history.sends.recent().len() * CHECKPOINT_BYTES_PER_SEND > self.bytes_since_keyframe;
+        let is_due = (self.is_keyframe_due(CHECKPOINT_EVERY) && !is_too_costly)
+            || self.bytes_since_keyframe > CHECKPOINT_BYTES_MAX;
         if is_due && self.is_story_current() && self.recording.add_keyframe(ordinal) {
             self.add_live_checkpoint();
             self.shrink_window();

@@ -153,6 +153,9 @@ impl Session {
             }
         }
         self.check_replay()?;
+        if let Some(run) = self.replay.run_mut() {
+            run.builder.extend_frames_in_flight();
+        }
         let run = self.run().ok();
         let limit = run.and_then(Run::limit);
         Ok(Progress {

@@ -97,6 +97,10 @@ impl StoryBuilder {
         self.observe_marks(event, lab);
         self.mark_processed(processing);
         self.observe_frames(event, events);
+        // A real client can have thousands in flight. Its story is read only after `Session::simulate`, which does this.
+        if !lab.is_hosted() {
+            self.extend_frames_in_flight();
+        }
         if let EventKind::Line { program, line } = event.what {
             self.story.lines.entry(program as usize).or_default().push(LineChange { event: ordinal, line });
         }

@@ -79,8 +79,8 @@ const NO_CONNECTION: u64 = u64::MAX >> 12;
 pub(super) struct FrameState {
     /// How many of the world's frames have been considered for a row.
     seen: usize,
-    /// Indices into the world's frames.
-    in_flight: Vec<usize>,
+    /// By index into the world's frames: the id of its row, if it has one.
+    in_flight: BTreeMap<usize, Option<usize>>,
     /// The process at each end, for segments that name only the connection.
     ends: BTreeMap<ConnId, ProcessId>,
     /// By process: the peer that refused its latest connection attempt.
@@ -97,28 +97,42 @@ impl FrameState {
 impl StoryBuilder {
     pub(super) fn observe_frames(&mut self, event: &Event, events: &dyn Events) {
         for index in std::mem::replace(&mut self.rows.seen, self.frames.count())..self.rows.seen {
-            self.rows.in_flight.push(index);
-            self.add_row(index);
+            let row = self.add_row(index);
+            self.rows.in_flight.insert(index, row);
             self.update_background(index, events);
         }
-        let mut in_flight = std::mem::take(&mut self.rows.in_flight);
-        in_flight.retain(|index| {
-            let is_pending = self.update_outcome(*index) == Some(Outcome::Pending);
-            if !is_pending {
-                self.update_background(*index, events);
+        match event.what {
+            // A lost frame takes its duplicate with it.
+            EventKind::Lost { .. } => {
+                for index in Vec::from_iter(self.rows.in_flight.keys().copied()) {
+                    self.complete(index, events);
+                }
             }
-            is_pending
-        });
-        self.rows.in_flight = in_flight;
+            EventKind::Handled { input: Input::Bytes { .. }, .. } => {
+                event.cause.and_then(|write| self.complete(self.frames.index_of(write)?, events));
+            }
+            _ => {}
+        }
         self.add_control_row(event, events);
     }
 
-    fn add_row(&mut self, index: usize) {
-        let Some(frame) = self.frames.get(index) else { return };
-        let (Some(from), Some(to)) = (self.lane(frame.from), self.lane(frame.to)) else { return };
+    /// Makes the rows of the frames in flight end at the story's last event.
+    pub(in crate::view) fn extend_frames_in_flight(&mut self) {
+        let now = self.story.end;
+        for id in self.rows.in_flight.values().flatten() {
+            if let Some(row) = self.story.frame_mut(*id) {
+                row.end = now;
+            }
+        }
+    }
+
+    /// Returns the row's id.
+    fn add_row(&mut self, index: usize) -> Option<usize> {
+        let frame = self.frames.get(index)?;
+        let (from, to, id) = (self.lane(frame.from)?, self.lane(frame.to)?, self.story.counts().frames);
         let is_response = frame.header.is_some_and(|header| header.answers.is_some());
         let original = frame.copy_of.and_then(|write| self.frames.index_of(write)).unwrap_or(index);
-        self.story.writes.push((frame.write, self.story.counts().frames));
+        self.story.writes.push((frame.write, id));
         self.story.frames.push(FrameRow {
             source: FrameSource::Written { write: frame.write, bytes: frame.copy_of.unwrap_or(frame.write) },
             event: frame.write.event.ordinal,
@@ -137,23 +151,25 @@ impl StoryBuilder {
             records: self.records.range_in(original).unwrap_or((-1, -1)),
             background: false,
         });
+        Some(id)
     }
 
-    fn update_outcome(&mut self, index: usize) -> Option<Outcome> {
-        let Frame { write, outcome, .. } = *self.frames.get(index)?;
+    /// Ends the row of a frame that was in flight, if it has arrived or is lost.
+    fn complete(&mut self, index: usize, events: &dyn Events) -> Option<()> {
+        let (outcome, ended) = match self.frames.get(index)?.outcome {
+            Outcome::Pending => return None,
+            Outcome::Delivered { event, .. } => (DELIVERED, event.ordinal),
+            Outcome::Lost { event, .. } => (LOST, event.ordinal),
+        };
         let now = self.story.end;
-        if let Some(row) = self.story.frame_written(write).and_then(|row| self.story.frame_mut(row)) {
-            row.end = now;
-            match outcome {
-                Outcome::Pending => {}
-                Outcome::Delivered { event, .. } => (row.outcome, row.ended) = (DELIVERED, Some(event.ordinal)),
-                Outcome::Lost { event, .. } => (row.outcome, row.ended) = (LOST, Some(event.ordinal)),
-            }
+        if let Some(row) = self.rows.in_flight.remove(&index)?.and_then(|id| self.story.frame_mut(id)) {
+            (row.end, row.outcome, row.ended) = (now, outcome, Some(ended));
         }
-        if let Outcome::Lost { event, .. } = outcome {
-            self.mark_records_lost(index, event.ordinal);
+        if outcome == LOST {
+            self.mark_records_lost(index, ended);
         }
-        Some(outcome)
+        self.update_background(index, events);
+        Some(())
     }
 
     /// Updates a frame's row and, if it is a response, its request's.
