@@ -7,6 +7,7 @@ use bytes::Bytes;
 use super::retries::{Attempt, Origin, Retries, SentRecord, Sequence, Unacknowledged, content_hash};
 use super::{Exchange, FrameObserver, ObserverLimit, batches, for_each_record, kept};
 use crate::node::{CallId, ConnId, Instant, Note, Observation, ObservedRecord, Outbox, TopicPartition};
+use crate::ordered::BTreeMap;
 use crate::record::Batch;
 use crate::wire::messages::init_producer_id::InitProducerIdResponse;
 use crate::wire::messages::produce::{ProduceRequest, ProduceResponse};
@@ -19,6 +20,8 @@ const ACKNOWLEDGED_MAX: usize = 64;
 pub(crate) struct Sends {
     /// Oldest first.
     in_flight: VecDeque<Attempt>,
+    /// How many of them start with each content. It spares searching thousands for every new batch.
+    first_contents: BTreeMap<u64, usize>,
     /// The last ones with sequence numbers, newest first.
     acknowledged: VecDeque<Attempt>,
     retries: Retries,
@@ -60,7 +63,7 @@ impl FrameObserver {
         }
         let ids: Vec<u64> = attempts.iter().map(|attempt| attempt.batch).collect();
         // Only now, because no batch repeats another of its own request.
-        self.sends.in_flight.extend(attempts.into_iter().filter(|_| acks != 0));
+        attempts.into_iter().filter(|_| acks != 0).for_each(|attempt| self.sends.add_attempt(attempt));
         let completed = ids.iter().filter(|_| acks == 0);
         let completions = completed.map(|batch| Note::BatchCompleted { batch: *batch, base_offset: -1 }).collect();
         let (api_key, api_version) = (ApiKey::PRODUCE.0, request.version());
@@ -116,8 +119,25 @@ impl Sends {
         batch
     }
 
+    fn add_attempt(&mut self, attempt: Attempt) {
+        if let Some(first) = attempt.records.first() {
+            *self.first_contents.entry(first.content).or_default() += 1;
+        }
+        self.in_flight.push_back(attempt);
+    }
+
     fn take_attempt(&mut self, is_it: &dyn Fn(&Attempt) -> bool) -> Option<Attempt> {
-        self.in_flight.remove(self.in_flight.iter().position(is_it)?)
+        self.remove_attempt(self.in_flight.iter().position(is_it)?)
+    }
+
+    fn remove_attempt(&mut self, index: usize) -> Option<Attempt> {
+        let attempt = self.in_flight.remove(index)?;
+        if let Some(first) = attempt.records.first()
+            && let Some(count @ 2..) = self.first_contents.remove(&first.content)
+        {
+            self.first_contents.insert(first.content, count - 1);
+        }
+        Some(attempt)
     }
 
     fn send(&mut self, mut attempt: Attempt, records: &Batch<Bytes>, acks: i16, out: &mut Outbox<'_>) -> Attempt {
@@ -180,8 +200,9 @@ impl Sends {
 
     /// If a batch repeats one that has not failed, the producer has given that one up. `content` is its first record's.
     fn detect_timeout(&mut self, content: u64, new: &Attempt, out: &mut Outbox<'_>) {
-        let in_flight = self.in_flight.iter().position(|old| self.retries.repeats(old, new, content));
-        let old = in_flight.and_then(|index| self.in_flight.remove(index)).or_else(|| {
+        let search = |_| self.in_flight.iter().position(|old| self.retries.repeats(old, new, content));
+        let in_flight = self.first_contents.get(&content).and_then(search);
+        let old = in_flight.and_then(|index| self.remove_attempt(index)).or_else(|| {
             self.acknowledged
                 .remove(self.acknowledged.iter().position(|old| old.starts_with(content) && old.has_sequence_of(new))?)
         });
