@@ -3,6 +3,7 @@
 //! Times, ordinals and indices are JavaScript numbers. Every error is thrown as an `Error`.
 
 mod actions;
+mod application;
 mod catalog;
 mod cluster;
 pub mod codecs;
@@ -26,6 +27,7 @@ use crate::disk::wasm_memory;
 use crate::experiment::Lesson;
 use crate::message::Message;
 use crate::ordered::BTreeMap;
+use crate::view::scope::Scope;
 use crate::view::session::{
     self, BranchInfo, ChallengeView, Checks, CodeView, LessonInfo, MarkView, Position, Progress, SequenceView, Series,
     SettingKey, SettingKind, TimelineInfo, Why, WhyQuery,
@@ -193,8 +195,9 @@ impl Session {
         list_to_js(self.0.shots(step)?)
     }
 
-    pub fn sequence(&self, from_us: f64, fold: bool) -> Result<Ts<SequenceView>> {
-        to_js(self.0.sequence(from_us as i64, fold)?)
+    pub fn sequence(&self, from_us: f64, fold: bool, scope: Option<Ts<Scope>>) -> Result<Ts<SequenceView>> {
+        let scope = scope.map(|scope| scope.to_rust()).transpose()?;
+        to_js(self.0.sequence_in(scope.as_ref(), from_us as i64, fold)?)
     }
 
     pub fn beats(&self, fold: bool) -> Result<Float64Array> {

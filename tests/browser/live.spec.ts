@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
 import type { Locator, Page } from "@playwright/test";
-import kafkajs, { type Kafka } from "kafkajs";
+import kafkajs, { type Kafka, type Message } from "kafkajs";
 
 import { root } from "../../www/scripts/root.mjs";
 import { button, expect, test as base } from "./host.js";
@@ -231,6 +231,70 @@ test("six partitions of JSON fit a laptop, and a retry to another partition is o
   await expect(dialog).toContainText("the retry went to another partition");
   await expect(dialog).toContainText("to orders-0 at offset 2");
   await expect(dialog).toContainText("to orders-1 at offset 1");
+});
+
+test("an application opens on its flow, and one order is followed across its topics", async ({ page, live }) => {
+  const [orders, retries, counts] = ["shop.orders.v1", "shop.orders.v1-retry-1000", "shop.counts"];
+  const node = (name: string): Locator => page.locator(`step-flow .node[title^="${name}\\a "]`);
+  const rows = page.locator("step-records .row");
+  const [admin, shop, billing] = [
+    live.client("setup").admin(),
+    live.client("shop").producer(),
+    live.client("billing").producer(),
+  ];
+  const value = '{"id":"order-1","cents":12345678901234567890}';
+  try {
+    await admin.createTopics({
+      topics: [orders, retries, counts].map((topic) => ({ topic, numPartitions: 3, replicationFactor: 3 })),
+    });
+    await Promise.all([shop.connect(), billing.connect()]);
+    const send = (producer: typeof shop, topic: string, messages: Message[]): Promise<unknown> =>
+      producer.send({ topic, messages: messages.map((message) => ({ ...message, partition: 0 })) });
+    await send(shop, orders, [
+      { key: "order-1", value },
+      { key: "order-10", value: Buffer.from("00000000070674", "hex") },
+    ]);
+    await send(billing, retries, [{ value, headers: { attempts: Buffer.from([0, 0, 0, 2]) } }]);
+    await send(billing, counts, [{ value: "purged" }, { value: Buffer.from("000000000000002a", "hex") }]);
+    // kafkajs deletes only from a topic whose metadata it has.
+    await admin.fetchTopicOffsets(counts);
+    await admin.deleteTopicRecords({ topic: counts, partitions: [{ partition: 0, offset: "1" }] });
+    await admin.setOffsets({ groupId: "mail", topic: orders, partitions: [{ partition: 0, offset: "1" }] });
+  } finally {
+    await Promise.all([admin, shop, billing].map((client) => client.disconnect()));
+  }
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await page.goto(live.url);
+  await expect(node("mail")).toContainText("lag 1");
+  await expect(node("billing")).toContainText("3 sent");
+  await expect(node(counts)).toContainText("2 records · 1 deleted");
+  await expect(page.locator(".counters p")).toHaveText([
+    "5 acknowledged",
+    "1 deleted by cleanup",
+    "4 in the log",
+    "1 lag",
+  ]);
+  await expect(rows.locator(".value")).toHaveText(["42", value, "#7 0x0674", value]);
+
+  await node(retries).click();
+  await expect(page.locator(".card.client h3")).toHaveText(["billing"]);
+  await expect(count(page, "billing", "sent")).toHaveText("1");
+  await expect(page.locator("step-sequence .frame.produce")).toHaveCount(1);
+  await expect(page.locator("step-sequence .headings")).not.toContainText("shop");
+
+  await tab(page, "Flow").click();
+  await rows.last().click();
+  await expect(page.locator("step-records .content")).toContainText(
+    /"cents": 12345678901234567890.*Committed past it\s*mail/s,
+  );
+  await button(page, "Find this key in all topics").click();
+  await expect(rows.locator(".position")).toContainText([`${retries}-0`, `${orders}-0`]);
+  await expect(rows).toHaveCount(2);
+  await rows.first().click();
+  await expect(page.locator("step-records dl.headers")).toContainText(/attempts\s*2\s*as int32/);
+  expect(await axeViolations(page, "step-live")).toEqual([]);
+  await button(page, "How it got here").click();
+  await expect(page.getByRole("dialog")).toContainText(`to ${retries}-0 at offset 0`);
 });
 
 test("a wrong token and a refused fault are explained, in Chinese on a phone", async ({ page, live, errors }) => {

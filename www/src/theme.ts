@@ -144,6 +144,14 @@ export const shared = css`
     outline: 2px solid var(--_accent);
     outline-offset: 1px;
   }
+  .short-name {
+    display: flex;
+    white-space: pre;
+  }
+  .short-name > :first-child {
+    overflow: hidden;
+    text-overflow: ellipsis;
+  }
   .visually-hidden {
     position: absolute;
     width: 1px;

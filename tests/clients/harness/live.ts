@@ -29,6 +29,8 @@ export class LiveLab {
     const lab = new LiveLab(await browser.newPage({ reducedMotion: "reduce" }), address);
     await lab.page.goto(await host.line(0));
     await lab.shows('.host-status[data-status="live"]', /./);
+    // With many clients, the page would change to the flow.
+    await lab.page.getByRole("tab", { name: "Brokers" }).click();
     return lab;
   }
 

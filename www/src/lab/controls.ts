@@ -22,6 +22,7 @@ export function tabs<View extends string>(
   selected: View,
   text: { views: string; tabs: Partial<Record<View, string>> },
   select: (view: View) => (event: Event) => void,
+  panelId = "view",
 ): TemplateResult {
   return html`<div class="tabs" role="tablist" aria-label=${text.views} @keydown=${selectNeighbour}>
     ${views.map(
@@ -29,7 +30,7 @@ export function tabs<View extends string>(
         html`<button
           role="tab"
           aria-selected=${view === selected}
-          aria-controls="view"
+          aria-controls=${panelId}
           tabindex=${view === selected ? 0 : -1}
           @click=${select(view)}
         >

@@ -1,6 +1,6 @@
 // Fits a scene into the room, and keeps it until the scene or the room changes.
 
-import type { Around, LessonInfo, Scene, Shot } from "../engine/index.js";
+import type { Around, LessonInfo, Scene, SceneOptions, Shot } from "../engine/index.js";
 import { withKeysOf } from "../views/cluster/keys.js";
 import { consumes } from "../views/cluster/labels.js";
 import { chipsPerList, layoutOf, longestLabel, type Layout, type Space } from "../views/cluster/layout.js";
@@ -9,6 +9,11 @@ import type { OpenRun } from "./run-state.js";
 
 /** Columns in the first request for a scene, before the labels' width is known. */
 const FIRST_COLUMNS = 12;
+
+/** Without topics, the experiment decides which are drawn. */
+export interface SceneFilter extends Pick<SceneOptions, "cards"> {
+  topics: string[];
+}
 
 export interface Drawing {
   scene: Scene;
@@ -44,12 +49,12 @@ export class Drawer {
     this.#around = undefined;
   }
 
-  /** The scene at the session's position. Without `topics`, the experiment decides which are drawn. */
-  draw({ state, session }: OpenRun, space: Space, topics: string[]): Drawing {
+  /** The scene at the session's position. */
+  draw({ state, session }: OpenRun, space: Space, filter: SceneFilter): Drawing {
     const around = this.#around;
-    return this.#cached([state, space, topics.join(), around], () => ({
+    return this.#cached([state, space, JSON.stringify(filter), around], () => ({
       us: state.position.us,
-      ...this.#fit(state.lesson, space, (width) => session.scene({ ...width, topics, ...(around && { around }) })),
+      ...this.#fit(state.lesson, space, (width) => session.scene({ ...width, ...filter, ...(around && { around }) })),
     }));
   }
 
@@ -82,6 +87,8 @@ export class Drawer {
     this.#labelColumns = Math.max(this.#labelColumns, longestLabel(scene, lesson.cells));
     const layout = layoutOf(scene, lesson, space, this.#labelColumns, this.#mayTileFollowers);
     [this.#columns, this.#withoutCells] = [layout.columns, layout.tiles];
+    // The labels' width is not known yet.
+    if (first.withoutCells && !layout.tiles) return this.#fit(lesson, space, sceneOf);
     this.#keys = withKeysOf(scene, lesson.cells, this.#keys);
     return {
       layout,

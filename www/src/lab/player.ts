@@ -129,7 +129,7 @@ export class Player {
     if (shot && !this.#drawer.hasOpenGap) return this.#drawer.drawShot(shot, shots, lesson, space);
     if (!run.session) throw new Error("a stored run is always at a step");
     const reached = this.step ?? timeline.steps.findLast(({ event }) => event <= position.event);
-    return this.#drawer.draw(run, space, reached?.topics ?? this.topics);
+    return this.#drawer.draw(run, space, { topics: reached?.topics ?? this.topics });
   }
 
   #programOf(scene: Scene): string[] {

@@ -23,7 +23,9 @@ const ALARMS: Total[] = ["lost", "lostWithAcksAll", "duplicates", "skipped", "mi
 function totalsShown(totals: Totals): Total[] {
   const alarms = ALARMS.filter((name) => (totals[name] ?? 0) > 0);
   const consumed: Total[] = totals.processed > 0 ? ["processed"] : [];
-  const produced: Total[] = totals.sent > 0 ? ["acknowledged", "inLog"] : [];
+  // Without it, the difference between the other two would read as lost.
+  const deleted: Total[] = totals.deleted ? ["deleted"] : [];
+  const produced: Total[] = totals.sent > 0 ? ["acknowledged", ...deleted, "inLog"] : [];
   const lag: Total[] = totals.lag === undefined ? [] : ["lag"];
   const usual = [...produced, ...consumed, ...lag];
   const room = Math.max(1, COUNTERS_MAX - alarms.length);

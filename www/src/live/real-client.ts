@@ -6,6 +6,7 @@ import type { ClientView } from "../engine/index.js";
 import type { LiveMessages } from "../messages/live.js";
 import { requests } from "../playground/commands.js";
 import { item, itemList } from "../playground/menus.js";
+import { shortNamesIn } from "../short-name.js";
 import { chips, isOnlyCounted } from "../views/cluster/clients.js";
 import type { Picture } from "../views/cluster/cluster-view.js";
 import { consumes, partitionName } from "../views/cluster/labels.js";
@@ -34,7 +35,7 @@ export function realClientBody(
   const offsets = real.committed.map(({ partition, offset }) => `${partitionName(partition)}: ${offset}`);
   return html`
     ${status === "closed" ? html`<p class="note">${text.disconnected}</p>` : nothing}
-    ${transactionalId ? html`<p class="note transactional">${picture.text.transaction(transactionalId)}</p>` : nothing}
+    ${transactionalId ? html`<p class="note transactional">${picture.text.transaction(shortNamesIn(transactionalId))}</p>` : nothing}
     ${isProducer ? html`<p class="note" data-count="sent">${text.sent} <b>${sent}</b></p>` : nothing}
     ${real.retries > 0 ? html`<p class="note" data-count="retries">${text.retries} <b>${real.retries}</b></p>` : nothing}
     ${isProducer ? list("acknowledged", acks === "0" ? text.withoutAcks : text.acknowledged) : nothing}
@@ -44,7 +45,8 @@ export function realClientBody(
     ${
       offsets.length > 0
         ? html`<p class="note committed" title=${offsets.join("\n")}>
-            ${text.committed} ${offsets.slice(0, COMMITTED_SHOWN).map((offset) => html`<b>${offset}</b> `)}
+            ${text.committed}
+            ${offsets.slice(0, COMMITTED_SHOWN).map((offset) => html`<b>${shortNamesIn(offset)}</b> `)}
             ${offsets.length > COMMITTED_SHOWN ? picture.text.more(offsets.length - COMMITTED_SHOWN) : nothing}
           </p>`
         : nothing

@@ -6,31 +6,37 @@ import { keyed } from "lit/directives/keyed.js";
 
 import { caption } from "../captions.js";
 import { customElement } from "../custom-element.js";
-import { loadCodecs, loadEngine, type Scene } from "../engine/index.js";
+import { loadCodecs, loadEngine, type RecordRow, type Scene } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
 import { messageOf } from "../error-message.js";
 import type { Command } from "../lab/commands.js";
+import { applicationMessages } from "../messages/application.js";
 import { findingsHeading } from "../messages/findings.js";
 import { labMessages } from "../messages/lab.js";
 import { languageOf } from "../messages/language.js";
 import { liveMessages } from "../messages/live.js";
 import { playgroundMessages } from "../messages/playground.js";
-import type { PlaygroundCommand } from "../playground/commands.js";
+import type { PictureName, PlaygroundCommand } from "../playground/commands.js";
 import { historyPanel } from "../playground/history.js";
 import { PANEL_MODULES, type Panels } from "../playground/panels.js";
 import type { Content } from "../playground/popovers.js";
-import { Viewer, type Parts } from "../playground/viewer.js";
+import { Viewer, type Parts, type ShownPart } from "../playground/viewer.js";
 import { tokens } from "../theme.js";
+import { StepRecords } from "../views/records/records-view.js";
 import { banner, clockBar, heading, pastMenu, toolbar } from "./bars.js";
 import { faultForm, faultsPanel, frameDetails } from "./faults.js";
 import { findingsPanel } from "./findings.js";
 import { Host } from "./host.js";
 import { liveStyles } from "./live.css.js";
+import { Pictures } from "./pictures.js";
 import { realClientBody, realClientMenu } from "./real-client.js";
 import { RecordedRun } from "./recorded-run.js";
 import { inlinedRecording, prepareReport, reportMenu, saveReport } from "./report.js";
 
 type Source = "live" | "report";
+
+/** After a record's append, by when its producer usually has the response. */
+const RESPONSE_US = 10_000;
 
 /** Makes the view the content of the page. */
 export function showRecording(source: Source, onFailure?: () => void): void {
@@ -52,6 +58,11 @@ class StepLive extends Viewer<RecordedRun> {
   @state() protected override run: RecordedRun | undefined;
   @state() private failure = "";
   @state() private isSaving = false;
+  readonly #pictures = new Pictures();
+  /** It keeps its search while another tab is open. */
+  readonly #records = new StepRecords();
+  /** Until then, the panel is the one that suits the picture. */
+  #hasChosenPanel = false;
 
   static override styles = [tokens, Viewer.styles, liveStyles];
 
@@ -93,7 +104,7 @@ class StepLive extends Viewer<RecordedRun> {
       case "inject":
         this.drawer.closeGap();
         await run.act({ inject: command.fault });
-        this.panel = "faults";
+        [this.panel, this.#hasChosenPanel] = ["faults", true];
         return this.dialog.close();
       case "cancel-fault":
         this.drawer.closeGap();
@@ -102,9 +113,50 @@ class StepLive extends Viewer<RecordedRun> {
         this.isSaving = true;
         await saveReport(run, this.language).finally(() => (this.isSaving = false));
         return this.dialog.close();
+      case "panel":
+        this.#hasChosenPanel = true;
+        return super.handle(command, run);
+      case "show-topic":
+        return this.#showPicture(command.topic ? { kind: "topic", name: command.topic } : "brokers", run);
+      case "show-picture":
+        return this.#showPicture(command.picture, run);
+      case "explain-record":
+        return this.#explain(command.row, command.anchor, run);
       default:
         return super.handle(command, run);
     }
+  }
+
+  #showPicture(picture: PictureName, run: RecordedRun): void {
+    this.#pictures.shown = picture;
+    this.drawer.closeGap();
+    this.requestUpdate();
+    if (this.#hasChosenPanel) return;
+    const opensOnFindings = this.source === "report" && run.recording.findings.length > 0;
+    if (picture !== "flow") this.panel = "sequence";
+    else this.panel = opensOnFindings ? "findings" : "records";
+  }
+
+  /** A long run has the causes of only its newest records, so an older one is explained at the time of its append. */
+  async #explain({ partition, offset, us, view }: RecordRow, anchor: Element, run: RecordedRun): Promise<void> {
+    let record = view;
+    for (const instant of [us + RESPONSE_US, us]) {
+      if (record.record !== undefined) break;
+      await this.moveInTime({ do: "seek", us: instant }, run);
+      record = run.session.recordRow(partition.topic, partition.partition, offset)?.view ?? view;
+    }
+    return super.handle({ do: "open", details: { show: "record", record }, anchor }, run);
+  }
+
+  protected override shownPart(run: RecordedRun): ShownPart {
+    return this.#pictures.part(run);
+  }
+
+  protected override updated(): void {
+    super.updated();
+    // The picture has its final size once measuring it asks for no further update.
+    const isSettled = !this.isUpdatePending && !this.dialog.content;
+    if (this.run && isSettled && this.#pictures.needsFlow(this.renderRoot)) this.#showPicture("flow", this.run);
   }
 
   protected override async moveInTime(command: Command | PlaygroundCommand, run: RecordedRun): Promise<void> {
@@ -132,18 +184,24 @@ class StepLive extends Viewer<RecordedRun> {
   protected override parts(run: RecordedRun, scene: Scene): Parts {
     const { language } = this;
     const text = liveMessages[language];
+    const { selected } = this.#pictures;
+    const picture = this.#pictures.flow(run, language);
     return {
       heading: heading(run, language),
-      bars: html`${toolbar(run, this.shownTopic, language)} ${banner(run, language)}`,
-      activity: caption(run.recentMarks, run.state.timeline, language) || text.hint,
-      panels: this.#panels(run),
+      bars: html`${toolbar(run, selected?.kind === "topic" ? selected.name : "", language)} ${banner(run, language)}`,
+      pictureHeading: this.#pictures.heading(run, scene, language),
+      picture,
+      activity:
+        caption(run.recentMarks, run.state.timeline, language) ||
+        (picture ? applicationMessages[language].flow.hint : text.hint),
+      panels: this.#panels(run, scene),
       clock: clockBar(run, language),
       popover: (shown) => this.#ownContent(shown, run, scene),
-      clientBody: (client, picture) => realClientBody(client, picture, text),
+      clientBody: (client, cluster) => realClientBody(client, cluster, text),
     };
   }
 
-  #panels(run: RecordedRun): Panels {
+  #panels(run: RecordedRun, { groups }: Scene): Panels {
     const { language } = this;
     const text = liveMessages[language];
     const { sequence, console, files, charts, history } = playgroundMessages[language].panels;
@@ -157,6 +215,7 @@ class StepLive extends Viewer<RecordedRun> {
       labels: {
         findings: findingsHeading(findings, language),
         faults: text.faults.tab(faults.length),
+        records: applicationMessages[language].records.tab,
         sequence,
         files,
         charts,
@@ -166,6 +225,10 @@ class StepLive extends Viewer<RecordedRun> {
       own: {
         findings: () => findingsPanel(run, language),
         faults: () => faultsPanel(run, text),
+        records: () => {
+          const [{ session, state, playing }, { topics }] = [run, this.shownPart(run)];
+          return html`${Object.assign(this.#records, { session, position: state.position, playing, topics, groups, language })}`;
+        },
         history: () => historyPanel(run, text.historyHint, language, faultRows),
       },
     };

@@ -110,6 +110,7 @@ const en = {
   totals: {
     acknowledged: "acknowledged",
     inLog: "in the log",
+    deleted: "deleted by cleanup",
     failed: "failed",
     lost: "lost",
     lostWithAcksAll: "lost with acks=all",
@@ -218,6 +219,7 @@ const zh: LabMessages = {
   totals: {
     acknowledged: "已确认",
     inLog: "在日志中",
+    deleted: "已清理",
     failed: "失败",
     lost: "丢失",
     lostWithAcksAll: "acks=all 仍丢失",

@@ -1,8 +1,13 @@
 // What the parts of the playground and the live view request, beside the commands that they share with a lesson.
 
+import type { RecordRow } from "../engine/index.js";
 import type { Card } from "../views/cluster/card.js";
+import type { NodeId } from "../views/flow/graph.js";
 
-export type Panel = "console" | "sequence" | "files" | "charts" | "history" | "editor" | "java" | "findings" | "faults";
+export type Panel =
+  "console" | "sequence" | "files" | "charts" | "history" | "editor" | "java" | "findings" | "faults" | "records";
+/** For a node of the flow, the brokers' picture with only that node. */
+export type PictureName = "flow" | "brokers" | NodeId;
 export type FormName = "topic" | "partitions" | "producer" | "consumer" | "shareConsumer";
 
 /** The popovers that a lesson does not have. */
@@ -24,6 +29,8 @@ export type PlaygroundCommand =
   | { do: "skip"; us: number }
   | { do: "speed"; speed: number }
   | { do: "show-topic"; topic: string }
+  | { do: "show-picture"; picture: PictureName }
+  | { do: "explain-record"; row: RecordRow; anchor: Element }
   | { do: "open-preset"; preset: string }
   | { do: "run-file"; toml: string }
   | { do: "follow" | "save-report" }

@@ -3,7 +3,7 @@
 import { html, nothing, type TemplateResult } from "lit";
 import { guard } from "lit/directives/guard.js";
 
-import { loadJava } from "../engine/index.js";
+import { loadJava, type Scope } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
 import { tabs } from "../lab/controls.js";
 import { icon } from "../lab/icons.js";
@@ -39,10 +39,12 @@ interface PaneState {
   fold: boolean;
   /** Whether the panel changes faster than anyone can read. It is then drawn less often. */
   isBusy: boolean;
+  /** What the sequence diagram is limited to. */
+  scope: Scope | undefined;
 }
 
 export function panelPane(
-  { panel, enlarged, fold, isBusy }: PaneState,
+  { panel, enlarged, fold, isBusy, scope }: PaneState,
   { labels, own }: Panels,
   run: LiveRun,
   language: Language,
@@ -50,7 +52,7 @@ export function panelPane(
   const text = { views: labMessages[language].views, tabs: labels };
   const { enlarge } = playgroundMessages[language];
   const instant = isBusy ? Math.floor(performance.now() / BUSY_REFRESH_MS) : run.state;
-  const inputs = [run, run.playing, instant, panel, fold, language];
+  const inputs = [run, run.playing, instant, panel, fold, JSON.stringify(scope), language];
   // The console stays in the page, so that its history and a half-typed line survive a look at another tab.
   return html`<div class="pane">
     <div class="pane-heading">
@@ -76,12 +78,16 @@ export function panelPane(
         .topic=${run.controls.topics[0]?.name ?? ""}
         .language=${language}
       ></step-console>
-      ${own[panel]?.() ?? guard(inputs, () => panelBody(panel, fold, run, language))}
+      ${own[panel]?.() ?? guard(inputs, () => panelBody({ panel, fold, scope }, run, language))}
     </div>
   </div>`;
 }
 
-function panelBody(panel: Panel, fold: boolean, run: LiveRun, language: Language): unknown {
+function panelBody(
+  { panel, fold, scope }: Pick<PaneState, "panel" | "fold" | "scope">,
+  run: LiveRun,
+  language: Language,
+): unknown {
   const { session, state } = run;
   switch (panel) {
     case "charts":
@@ -100,6 +106,7 @@ function panelBody(panel: Panel, fold: boolean, run: LiveRun, language: Language
         .timeline=${state.timeline}
         .position=${state.position}
         .fold=${fold}
+        .scope=${scope}
         .playing=${run.playing}
       ></step-sequence>`;
     default:

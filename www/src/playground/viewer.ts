@@ -5,12 +5,12 @@ import { LitElement, html, nothing, type CSSResultGroup, type PropertyValues, ty
 import { property, state } from "lit/decorators.js";
 
 import { clientLabels } from "../client-labels.js";
-import type { Scene, UserAction } from "../engine/index.js";
+import type { Scene, Scope, UserAction } from "../engine/index.js";
 import { messageOf } from "../error-message.js";
 import { COMMAND, type Command, type Details } from "../lab/commands.js";
 import { counters } from "../lab/counters.js";
 import { DetailsView } from "../lab/details.js";
-import { Drawer, type Drawing } from "../lab/drawer.js";
+import { Drawer, type Drawing, type SceneFilter } from "../lab/drawer.js";
 import { labFrame } from "../lab/lab-frame.js";
 import { frameStyles } from "../lab/lab.css.js";
 import { Popover } from "../lab/popover.js";
@@ -41,6 +41,10 @@ export interface Parts {
   heading: TemplateResult;
   /** Between the heading and the picture. */
   bars: TemplateResult;
+  /** Above the picture, whose id is `picture`. */
+  pictureHeading?: unknown;
+  /** Replaces the cluster view. */
+  picture?: TemplateResult | undefined;
   /** If there are any, they replace the totals. */
   counters?: Scene["counters"];
   /** The sentence below the picture, unless the cluster's state needs one. */
@@ -49,6 +53,11 @@ export interface Parts {
   clock: TemplateResult;
   popover: OwnContent;
   clientBody?: NonNullable<Picture["live"]>["clientBody"];
+}
+
+/** What the cluster view and the sequence diagram are limited to. */
+export interface ShownPart extends SceneFilter {
+  scope?: Scope;
 }
 
 export abstract class Viewer<Run extends LiveRun> extends LitElement {
@@ -123,9 +132,13 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     this.reportedErrors = failed.length;
   }
 
+  protected shownPart(run: Run): ShownPart {
+    return { topics: run.controls.topics.some(({ name }) => name === this.shownTopic) ? [this.shownTopic] : [] };
+  }
+
   #draw(run: Run): Drawing {
-    const topics = run.controls.topics.some(({ name }) => name === this.shownTopic) ? [this.shownTopic] : [];
-    return this.drawer.draw(run, this.#room.space, topics);
+    const { topics, cards } = this.shownPart(run);
+    return this.drawer.draw(run, this.#room.space, { topics, cards });
   }
 
   // ---- commands ----
@@ -269,27 +282,31 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
       ${parts.bars}
       <div class="stage ${this.enlarged ? "enlarged" : ""}">
         <div class="pane picture">
-          <div class="view ${run.canAct ? "" : "read-only"} ${isBusy ? "busy" : ""}">
-            ${clusterView({
-              ...drawing,
-              cells: run.state.lesson.cells,
-              details: run.state.lesson.details,
-              text: clusterMessages[language],
-              labelOf: clientLabels(run.state.lesson.clients, language),
-              live: {
-                openMenu: (card) => opensMenu({ menu: "card", card }),
-                clientControls: (client) =>
-                  run.hasCurrentControls ? clientControls(client, run.controls, language) : nothing,
-                clientBody: parts.clientBody,
-              },
-            })}
+          ${parts.pictureHeading}
+          <div id="picture" class="view ${run.canAct ? "" : "read-only"} ${isBusy ? "busy" : ""}">
+            ${
+              parts.picture ??
+              clusterView({
+                ...drawing,
+                cells: run.state.lesson.cells,
+                details: run.state.lesson.details,
+                text: clusterMessages[language],
+                labelOf: clientLabels(run.state.lesson.clients, language),
+                live: {
+                  openMenu: (card) => opensMenu({ menu: "card", card }),
+                  clientControls: (client) =>
+                    run.hasCurrentControls ? clientControls(client, run.controls, language) : nothing,
+                  clientBody: parts.clientBody,
+                },
+              })
+            }
           </div>
-          ${counters({ counters: parts.counters ?? [], totals: scene.totals, hasRealClients: scene.clients.some(({ real }) => real) }, language)}
+          ${counters({ counters: parts.counters ?? [], totals: scene.totals, hasRealClients: run.state.timeline.lanes.some(({ real }) => real) }, language)}
           <p class="activity">
             ${noQuorumSentence(scene, language) ?? reassignmentSentence(scene, language) ?? parts.activity}
           </p>
         </div>
-        ${panelPane({ panel, enlarged, fold, isBusy }, parts.panels, run, language)}
+        ${panelPane({ panel, enlarged, fold, isBusy, scope: this.shownPart(run).scope }, parts.panels, run, language)}
       </div>
       ${
         notice
@@ -312,7 +329,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const { nodes, clients, topics } = run.controls;
     const realClients = run.state.timeline.lanes.filter(({ real }) => real);
     const counts = [nodes, clients, realClients].map(({ length }) => length);
-    this.#room.measure([...counts, this.shownTopic, ...topics.map((t) => t.partitions)].join(), this.drawer);
+    const shown = JSON.stringify(this.shownPart(run));
+    this.#room.measure([...counts, shown, ...topics.map((t) => t.partitions)].join(), this.drawer);
     this.#motion.follow(this.renderRoot, this.#continuous && run.speed <= 1 && !this.#rate.isHigh);
   }
 }

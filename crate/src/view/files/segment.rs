@@ -7,6 +7,7 @@ use serde::Serialize;
 use super::{Directory, File, FileKind, entries, js_safe};
 use crate::record::{Batch, EndTransactionMarker, LOG_OVERHEAD, MAGIC_VALUE_V2, RECORD_BATCH_OVERHEAD, Record};
 use crate::view::observer::display_text;
+use crate::view::payload::as_text;
 
 /// The records that are listed for one batch.
 const RECORDS_MAX: usize = 6;
@@ -206,6 +207,6 @@ fn records(batch: &Batch<&[u8]>) -> Vec<RecordInfo> {
 /// Binary data, such as that of internal topics, is shown by its size.
 fn label(bytes: &[u8]) -> String {
     let text = display_text(bytes);
-    let is_binary = text.chars().any(|character| character.is_control() || character == char::REPLACEMENT_CHARACTER);
+    let is_binary = as_text(bytes, bytes.len()).is_none() || text.chars().any(char::is_control);
     if is_binary { format!("{} B", bytes.len()) } else { text }
 }

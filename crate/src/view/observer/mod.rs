@@ -18,6 +18,7 @@ use std::cell::OnceCell;
 
 use self::history::{History, Missed};
 use self::logs::Logs;
+use super::payload::{Payload, as_text};
 use super::{GroupView, Snapshot, Status, state};
 use crate::node::{FetchedBatch, TopicPartition};
 use crate::ordered::BTreeMap;
@@ -25,6 +26,7 @@ use crate::sim::ProcessState;
 
 /// Keys and values are cut to this many characters.
 const TEXT_CHARS_MAX: usize = 40;
+const TEXT_BYTES_MAX: usize = 4 * (TEXT_CHARS_MAX + 1);
 /// JSON objects often differ only in a later field, which the page selects as their label.
 const JSON_BYTES_MAX: usize = 160;
 
@@ -123,26 +125,25 @@ impl<'a> Observer<'a> {
     }
 }
 
-/// A key or value for display: without the dots that a `size` pads it with, and cut if it is long.
+/// A key or value for display: without the dots that a `size` pads it with, and cut if it is long. Binary data is a
+/// number or hex.
 pub(super) fn display_text(bytes: &[u8]) -> String {
     let padding = bytes.iter().rev().take_while(|byte| **byte == b'.').count();
     // One dot ends a sentence.
     let end = if padding > 1 && padding < bytes.len() { bytes.len() - padding } else { bytes.len() };
-    let text = String::from_utf8_lossy(&bytes[..end.min(4 * (TEXT_CHARS_MAX + 1))]);
+    let is_text = as_text(bytes, TEXT_BYTES_MAX).is_some();
+    let text = Payload::new(if is_text { &bytes[..end] } else { bytes }, TEXT_BYTES_MAX).label();
     match text.chars().count() > TEXT_CHARS_MAX {
         true => text.chars().take(TEXT_CHARS_MAX - 1).chain(['…']).collect(),
-        false => text.into_owned(),
+        false => text,
     }
 }
 
 /// As [`display_text`] for a record's value in the picture, with more of a JSON object.
 pub(super) fn value_text(bytes: &[u8]) -> String {
-    if !bytes.starts_with(b"{") || bytes.ends_with(b"..") {
-        return display_text(bytes);
-    }
-    let text = String::from_utf8_lossy(&bytes[..bytes.len().min(JSON_BYTES_MAX)]);
-    match bytes.len() > JSON_BYTES_MAX {
-        true => format!("{}…", text.trim_end_matches(char::REPLACEMENT_CHARACTER)),
-        false => text.into_owned(),
+    match as_text(bytes, JSON_BYTES_MAX).filter(|text| text.starts_with('{') && !bytes.ends_with(b"..")) {
+        Some(text) if text.len() < bytes.len() => format!("{text}…"),
+        Some(text) => text.to_owned(),
+        None => display_text(bytes),
     }
 }

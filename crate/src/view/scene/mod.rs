@@ -9,6 +9,7 @@ pub(super) mod shares;
 pub(super) mod types;
 
 use self::partitions::Partitions;
+pub(super) use self::partitions::batch_view;
 use self::types::{
     ExpiringSession, LagChart, NodeView, Outcome, OutputLine, Reading, ReadingValue, Scene, SceneOptions, Status,
     Totals,
@@ -41,8 +42,8 @@ impl Snapshot<'_> {
         observer.opened = options.around.and_then(|around| Some((names.get(around.partition)?.clone(), around.offset)));
         let topics = if options.topics.is_empty() && !self.is_live() { &presentation.topics } else { &options.topics };
         let is_drawn = |topic: &str| topics.is_empty() || topics.iter().any(|drawn| drawn == topic);
-        // In a live run the topics are the reader's filter, which must not change what a client has sent or received.
-        let is_on_cards = |topic: &str| self.is_live() || is_drawn(topic);
+        // In a live run the topics are the reader's filter. It changes the cards only if it selects clients too.
+        let is_on_cards = |topic: &str| (self.is_live() && options.cards.is_none()) || is_drawn(topic);
         let clients = observer.drawn_clients(presentation);
         let Outcome { counters, totals } = observer.outcome(presentation);
         let output = self.lab.programs().output();
@@ -54,8 +55,9 @@ impl Snapshot<'_> {
             clients: clients
                 .into_iter()
                 .filter_map(|client| clients::client(&observer, client, &is_on_cards, options))
-                .chain(real_clients::cards(&observer, options))
+                .chain(real_clients::cards(&observer, &is_on_cards, options))
                 .chain(shares::tool_cards(&observer, options))
+                .filter(|card| options.has_card(&card.name))
                 .collect(),
             cut_links: observer.cut_links(),
             groups: observer.groups().to_vec(),
@@ -201,6 +203,7 @@ impl Observer<'_> {
             acknowledged,
             failed,
             in_log: logs.in_log,
+            deleted: self.snapshot.lab.is_hosted().then_some(logs.deleted),
             lost: logs.lost,
             lost_with_acks_all: logs.lost_with_acks_all,
             duplicates: logs.duplicates,

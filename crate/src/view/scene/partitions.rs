@@ -216,10 +216,6 @@ fn replica(
 fn cell(name: &TopicPartition, entry: &Entry, batch: &Batch<Bytes>, decoded: &mut DecodedBatches) -> RecordView {
     let records = decoded.entry((entry.leader_epoch, batch.base_offset())).or_insert_with(|| decode(batch));
     let record = records.iter().find(|(offset, ..)| *offset == entry.offset);
-    let sequence = match batch.base_sequence() {
-        ..0 => -1,
-        first => add_to_sequence(first, (entry.offset - batch.base_offset()) as i32),
-    };
     RecordView {
         record: entry.send,
         key: record.and_then(|(_, key, _)| key.as_deref()).map(display_text),
@@ -227,15 +223,23 @@ fn cell(name: &TopicPartition, entry: &Entry, batch: &Batch<Bytes>, decoded: &mu
         partition: Some(name.clone()),
         offset: Some(entry.offset),
         mark: entry.mark,
-        batch: Some(BatchView {
-            base_offset: batch.base_offset(),
-            count: batch.record_count(),
-            bytes: batch.size_in_bytes(),
-            codec: batch.compression_type().name(),
-            leader_epoch: entry.leader_epoch,
-            producer_id: batch.producer_id(),
-            producer_epoch: batch.producer_epoch(),
-            sequence,
-        }),
+        batch: Some(batch_view(batch, entry)),
+    }
+}
+
+/// `entry` is one of the batch's records.
+pub(in crate::view) fn batch_view(batch: &Batch<Bytes>, entry: &Entry) -> BatchView {
+    BatchView {
+        base_offset: batch.base_offset(),
+        count: batch.record_count(),
+        bytes: batch.size_in_bytes(),
+        codec: batch.compression_type().name(),
+        leader_epoch: entry.leader_epoch,
+        producer_id: batch.producer_id(),
+        producer_epoch: batch.producer_epoch(),
+        sequence: match batch.base_sequence() {
+            ..0 => -1,
+            first => add_to_sequence(first, (entry.offset - batch.base_offset()) as i32),
+        },
     }
 }

@@ -1,5 +1,6 @@
 //! The cards of real clients. They have only what the frames prove.
 
+use super::TopicFilter;
 use super::clients::{Card, network};
 use super::types::{ClientView, CommittedView, RealClientView, SceneOptions, Status};
 use crate::experiment::ClientKind;
@@ -13,14 +14,14 @@ const DISCONNECTED_MAX: usize = 8;
 /// A client can send any number, and a larger one cannot be passed to JavaScript.
 const SAFE_INTEGER_MAX: i64 = (1 << 53) - 1;
 
-pub(super) fn cards(observer: &Observer<'_>, options: &SceneOptions) -> Vec<ClientView> {
+pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options: &SceneOptions) -> Vec<ClientView> {
     let (lab, empty) = (observer.snapshot.lab, ClientHistory::default());
     let (mut cards, mut disconnected) = (Vec::new(), 0);
     for (lane, process) in observer.snapshot.story.lanes.iter().map(|lane| lane.process).enumerate().rev() {
         let Some(frames) = lab.frame_observer(process) else { continue };
         let admin = [RealClient::new(frames.client_id().to_owned(), ClientKind::Admin)];
         let clients = if frames.clients().is_empty() { &admin } else { frames.clients() };
-        for (index, client) in clients.iter().enumerate().rev() {
+        for (index, client) in clients.iter().enumerate().rev().filter(|(_, client)| options.has_card(&client.name)) {
             // Some connections carry only requests that name no producer or member.
             let is_connected = if clients.len() == 1 { frames.is_connected() } else { !client.connections.is_empty() };
             disconnected += usize::from(!is_connected);
@@ -50,7 +51,7 @@ pub(super) fn cards(observer: &Observer<'_>, options: &SceneOptions) -> Vec<Clie
                     committed: committed.collect(),
                     retries: history.retries,
                 }),
-                ..Card { observer, sender, history, is_drawn: &|_| true, options }.records(&client.name, client.kind)
+                ..Card { observer, sender, history, is_drawn, options }.records(&client.name, client.kind)
             });
         }
     }

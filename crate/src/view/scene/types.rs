@@ -28,6 +28,9 @@ pub struct SceneOptions {
     /// Partitions have no columns. Many replicas are drawn without their records.
     #[serde(default)]
     pub(crate) without_cells: bool,
+    /// The names of the clients to draw, if not all.
+    #[serde(default)]
+    pub(crate) cards: Option<Vec<String>>,
     /// Whether the scene includes layouts for fewer columns and chips.
     #[serde(skip)]
     pub(crate) is_narrowable: bool,
@@ -153,6 +156,9 @@ pub struct Totals {
     pub failed: usize,
     /// In the leaders' logs, including duplicates but not transaction markers.
     pub in_log: usize,
+    /// By retention, compaction or DeleteRecords. Only for a host's cluster.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) deleted: Option<usize>,
     pub lost: usize,
     pub lost_with_acks_all: usize,
     pub duplicates: usize,
@@ -496,7 +502,19 @@ pub enum NetworkFault {
 
 impl SceneOptions {
     pub fn new(columns: usize, chips: usize) -> SceneOptions {
-        SceneOptions { columns, chips, topics: Vec::new(), around: None, without_cells: false, is_narrowable: false }
+        SceneOptions {
+            columns,
+            chips,
+            topics: Vec::new(),
+            around: None,
+            without_cells: false,
+            cards: None,
+            is_narrowable: false,
+        }
+    }
+
+    pub(super) fn has_card(&self, name: &str) -> bool {
+        self.cards.as_ref().is_none_or(|cards| cards.iter().any(|card| card == name))
     }
 }
 

@@ -3,6 +3,7 @@
 //! Simulation happens only in [`Session::work`], which the caller can interrupt after any event. Only the current branch
 //! has a run. The others are a journal and an outcome, and are replayed when the reader returns to one.
 
+mod application;
 mod branches;
 mod challenge;
 mod checks;

@@ -8,6 +8,7 @@ use crate::sim::{EventKind, Verb, WriteId};
 use crate::view::observer::display_text;
 use crate::view::released::Numbers;
 use crate::view::run::Run;
+use crate::view::scope::Scope;
 use crate::view::share_frames::ShareRecords;
 use crate::view::story::{DELIVERED, IN_FLIGHT, MarkEvent};
 use crate::view::{FrameKind, FrameRow, FrameSource, Mark, MarkKind};
@@ -209,6 +210,16 @@ impl Session {
     /// The frames and marks between `from_us` and the position. With `fold`, without background traffic, except for
     /// the exchanges of which a step has selected a frame.
     pub fn sequence(&self, from_us: i64, fold: bool) -> Result<SequenceView, SessionError> {
+        self.sequence_in(None, from_us, fold)
+    }
+
+    /// As [`Session::sequence`], with only what belongs to a scope.
+    pub(crate) fn sequence_in(
+        &self,
+        scope: Option<&Scope>,
+        from_us: i64,
+        fold: bool,
+    ) -> Result<SequenceView, SessionError> {
         let (run, position) = (self.run()?, self.position()?);
         let story = run.story();
         let is_selected = |frame: &FrameRow| {
@@ -220,9 +231,14 @@ impl Session {
         let frames = story
             .numbered_frames()
             .filter(|(_, frame)| frame.event < run.ordinal() && frame.end >= from_us && !is_folded(frame));
-        let frames = story.in_sending_order(frames.map(|(id, _)| id).collect()).into_iter();
+        let mut frames = frames.map(|(id, _)| id).collect();
+        if let Some(scope) = scope {
+            scope.retain_frames(run, &mut frames);
+        }
+        let frames = story.in_sending_order(frames).into_iter();
         let marks = story.marks.partition_point(|mark| mark.at < from_us)..mark_count(run);
         let marks = marks.filter(|index| !(fold && story.marks[*index].background));
+        let marks = marks.filter(|index| scope.is_none_or(|scope| scope.has_mark(run, *index)));
         Ok(SequenceView {
             us: position.us,
             event: position.event,

@@ -4,6 +4,7 @@ import { html, nothing, type TemplateResult } from "lit";
 
 import type { NodeView, PartitionView, ReplicaView, TransactionView } from "../../engine/index.js";
 import { icon } from "../../lab/icons.js";
+import { shortName, shortNamesIn } from "../../short-name.js";
 import {
   cardAction,
   cardHeader,
@@ -33,6 +34,7 @@ const ROLE_TONES: Record<Role, Tone> = {
   adding: "accent",
   removing: "warn",
 };
+const NAME_END_CHARACTERS = 7;
 const TRANSACTION_TONES: Partial<Record<string, Tone>> = {
   Ongoing: "warn",
   PrepareCommit: "accent",
@@ -60,9 +62,10 @@ function summaries(picture: Picture): TemplateResult[] {
   const lines = new Map<unknown, [PartitionView, ...PartitionView[]]>();
   for (const partition of picture.scene.partitions.filter(({ replicas }) => replicas.length > 1)) {
     const { isr, elr, leader, leaderEpoch, minIsr } = partition;
-    const key = picture.layout.followerTiles
-      ? [isr, elr, leader === undefined, leaderEpoch, minIsr].join(";")
-      : partition;
+    const key =
+      picture.layout.followerTiles || picture.scene.clients.some(({ real }) => real)
+        ? [isr, elr, leader === undefined, leaderEpoch, minIsr].join(";")
+        : partition;
     lines.set(key, [...(lines.get(key) ?? []), partition]);
   }
   return [...lines.values()].map((partitions) => summary(partitionNames(partitions), partitions[0], picture));
@@ -71,7 +74,7 @@ function summaries(picture: Picture): TemplateResult[] {
 function summary(names: string, partition: PartitionView, { text, details }: Picture): TemplateResult {
   const { isr, elr, leader, leaderEpoch, minIsr } = partition;
   return html`<p class="summary">
-    <b>${names}</b>
+    <b>${shortNamesIn(names)}</b>
     ${leader === undefined ? html`<span class="bad">${text.leader(leader)}</span>` : nothing}
     <span class=${isr.length < minIsr ? "bad" : ""} title=${text.terms.isr} data-shape=${shape.isr}
       >ISR [${isr.toSorted((a, b) => a - b).join(", ")}]</span
@@ -176,7 +179,7 @@ function tile(
     title=${text.tile(name, role && text.roles[role], logEnd)}
   >
     <span
-      >${role === "leader" ? "★" : ""}${picture.layout.tiles && onlyTopic(picture) ? `p${partition.partition}` : name}</span
+      >${role === "leader" ? "★" : ""}${picture.layout.tiles && onlyTopic(picture) ? `p${partition.partition}` : shortName(name, NAME_END_CHARACTERS)}</span
     >
     <b>${logEnd}</b>
   </span>`;
@@ -201,7 +204,7 @@ function namedLog(
     owner && !picture.live && scene.totals.sent === 0 && scene.clients.every((client) => client.role === "consumer");
   return html`<div class="log ${tone ?? ""} ${isTinted ? "tinted" : ""}">
     <div class="log-name ${note ? "with-note" : ""}" title=${name}>
-      <span>${name}</span>
+      <span>${shortName(name, NAME_END_CHARACTERS)}</span>
       ${note ? html`<small title=${note}>${note}</small>` : nothing}
     </div>
     ${logStrip(partition, replica, picture)}
@@ -214,7 +217,7 @@ function transactionCard(
 ): TemplateResult {
   return html`<div class="card transaction">
     <header>
-      <h3>${text.transaction(id)}</h3>
+      <h3>${text.transaction(shortNamesIn(id))}</h3>
       ${pill(state, TRANSACTION_TONES[state] ?? "plain")}
     </header>
     ${details.includes("epochs") ? html`<p class="note" title=${text.terms.producerEpoch}>${text.producerEpoch(producerId, producerEpoch)}</p>` : nothing}

@@ -6,6 +6,7 @@ import { fixSpacing, labelWithName } from "../../client-labels.js";
 import type { ClientView, Scene, Status, Target } from "../../engine/index.js";
 import { command, opens } from "../../lab/commands.js";
 import { icon } from "../../lab/icons.js";
+import { shortNamesIn } from "../../short-name.js";
 import type { Picture } from "./cluster-view.js";
 
 export type Tone = "plain" | "accent" | "good" | "warn" | "bad" | "violet";
@@ -77,7 +78,7 @@ export function cardHeader(
 ): TemplateResult {
   const target: Target = "node" in card ? { kind: "brokers" } : { kind: "client", name: card.client };
   return html`<header>
-    <h3 title=${"client" in card ? labelWithName(card.client, labelOf) : name}>${icon(kind)}${name}</h3>
+    <h3 title=${"client" in card ? labelWithName(card.client, labelOf) : name}>${icon(kind)}${shortNamesIn(name)}</h3>
     ${pills}
     <button
       class="more"

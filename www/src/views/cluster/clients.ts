@@ -6,6 +6,7 @@ import type { ClientView, GroupView, RecordList, RecordView, RowView } from "../
 import { opens } from "../../lab/commands.js";
 import { icon } from "../../lab/icons.js";
 import type { ShareMessages } from "../../messages/shares.js";
+import { shortName, shortNamesIn } from "../../short-name.js";
 import { cardAction, cardHeader, cutPill, isCutFromAll, memberTone, pill, statusPill, troubleOf } from "./card.js";
 import type { Picture } from "./cluster-view.js";
 import { keyClass } from "./keys.js";
@@ -23,6 +24,7 @@ const HOPS: Partial<Record<ListName | "thread", Hop>> = {
   processed: Hop.Processed,
 };
 const ROWS_MAX = 8;
+const GROUP_END_CHARACTERS = 10;
 /** With more clients on one side, their cards only count ordinary records. */
 const CLIENTS_WITH_RECORDS_MAX = 3;
 
@@ -104,9 +106,10 @@ function groupHeader(
   const { text, details } = picture;
   const lags = group?.offsets.flatMap(({ lag }) => lag ?? []) ?? [];
   const lag = lags.reduce((sum, value) => sum + value, 0);
+  const label = (ofShare ?? text).group(id);
   const rebalancing = group && !["stable", "empty", "dead"].includes(group.state.toLowerCase());
   return html`<header>
-      <h3 title=${id}>${(ofShare ?? text).group(id)}</h3>
+      <h3 title=${id}>${picture.live ? shortName(label, GROUP_END_CHARACTERS) : label}</h3>
       ${lags.length > 0 ? pill(text.lag(lag), lag > 0 ? "warn" : "good", (ofShare ?? text.terms).lag) : nothing}
       ${
         rebalancing
@@ -153,7 +156,7 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
     ${
       group !== undefined && formerGroup === undefined && status === "running"
         ? html`<p class="assignment ${assignment.length === 0 ? "none" : memberTone(client, picture.scene)}">
-            ${partitionNames(assignment) || text.noPartitions}
+            ${shortNamesIn(partitionNames(assignment)) || text.noPartitions}
           </p>`
         : nothing
     }

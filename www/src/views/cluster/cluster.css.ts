@@ -314,12 +314,18 @@ export const clusterStyles = css`
     background: var(--_panel);
     color: var(--tone);
   }
-  .followers .tile span::after {
+  .followers .tile > span::after {
     content: ":";
   }
-  .tile span {
+  .tile > span {
     overflow: hidden;
     text-overflow: ellipsis;
+  }
+  .tile > span:has(.short-name) {
+    display: flex;
+  }
+  .tile .short-name {
+    min-width: 0;
   }
   .strip {
     display: block;

@@ -8,6 +8,13 @@ export interface Column {
   lanes: number[];
 }
 
+interface LaneFilter {
+  nowUs: number;
+  fold: boolean;
+  /** The lanes of the clients to draw, if not all. */
+  clients: number[] | undefined;
+}
+
 export interface Heading {
   /** The center. */
   x: number;
@@ -26,14 +33,14 @@ const HEADING_GAP_PX = 6;
 /** From left to right: the first client, the nodes, then the other clients. */
 export function placeColumns(
   lanes: TimelineInfo["lanes"],
-  nowUs: number,
-  fold: boolean,
+  { nowUs, fold, clients: selected }: LaneFilter,
   left: number,
   right: number,
 ): Column[] {
   const shown = lanes
     .map(({ kind, drawn, addedUs, spans }, lane) => ({ lane, kind, drawn, addedUs, span: spans[fold ? 1 : 0] }))
-    .filter(({ drawn, addedUs }) => addedUs <= Math.max(0, nowUs) && (drawn || !fold));
+    .filter(({ drawn, addedUs }) => addedUs <= Math.max(0, nowUs) && (drawn || !fold))
+    .filter(({ lane, kind }) => kind !== "client" || (selected?.includes(lane) ?? true));
   const nodes = shown.filter(({ kind }) => kind !== "client").map(({ lane }) => [lane]);
   const clients = shown.flatMap(({ lane, kind, span }) => (kind === "client" && span ? [{ lane, span }] : []));
   const width = right - left;

@@ -7,11 +7,12 @@ import { repeat } from "lit/directives/repeat.js";
 
 import { isFailure, laneName, markSentence, markText, type MarkRun } from "../../captions.js";
 import { customElement } from "../../custom-element.js";
-import type { Position, SequenceView, Session, StepFrame, TimelineInfo } from "../../engine/index.js";
+import type { Position, Scope, SequenceView, Session, StepFrame, TimelineInfo } from "../../engine/index.js";
 import { clock, duration, seconds } from "../../format.js";
 import { command } from "../../lab/commands.js";
 import type { Language } from "../../messages/language.js";
 import { sequenceMessages } from "../../messages/sequence.js";
+import { shortNamesIn, shortText } from "../../short-name.js";
 import { shared } from "../../theme.js";
 import { frameLabel, frameSummary, outcomeAt } from "../frame/frame-text.js";
 import { placeColumns, placeHeadings, type Column } from "./columns.js";
@@ -27,6 +28,8 @@ import { Font, IS_BUILD_TIME } from "./text.js";
 const OVERSCAN_PX = 200;
 const BELOW_NOW_PX = 14;
 const AXIS_PX = 62;
+/** Frameworks generate long client ids. */
+const REAL_NAME_CHARACTERS_MAX = 24;
 /** A narrower diagram has no time axis. */
 const AXIS_MIN_WIDTH_PX = 520;
 
@@ -40,6 +43,8 @@ export class StepSequence extends LitElement {
   @property({ attribute: false }) timeline!: TimelineInfo;
   @property({ attribute: false }) position!: Position;
   @property({ attribute: false }) fold = true;
+  /** Without one, everything is drawn. */
+  @property({ attribute: false }) scope: Scope | undefined;
   /** The id of the frame whose details are open. */
   @property({ attribute: false }) selected: number | undefined;
   @property({ attribute: false }) playing = false;
@@ -89,10 +94,10 @@ export class StepSequence extends LitElement {
     const moved = before !== undefined && (before.us !== this.position.us || before.event !== this.position.event);
     if (any("session")) this.#hasSeveralPartitions = false;
     if (any("session", "timeline", "fold")) this.#beats = this.session?.beats(this.fold) ?? new Float64Array();
-    if (moved || any("session", "fold")) [this.pages, this.scrolledBack, this.active] = [1, 0, undefined];
+    if (moved || any("session", "fold", "scope")) [this.pages, this.scrolledBack, this.active] = [1, 0, undefined];
     if (any("width", "height")) this.scrolledBack = 0;
     if (this.width === 0) return;
-    if (moved || any("session", "timeline", "fold", "language", "width", "pages")) this.#layOut();
+    if (moved || any("session", "timeline", "fold", "scope", "language", "width", "pages")) this.#layOut();
     while (this.#hasEarlier && this.#top < OVERSCAN_PX) {
       this.pages *= 2;
       this.#layOut();
@@ -132,7 +137,7 @@ export class StepSequence extends LitElement {
   }
 
   #layOut(): void {
-    const { timeline, language, fold } = this;
+    const { timeline, language, fold, scope } = this;
     const family = (): string => (IS_BUILD_TIME ? "" : getComputedStyle(this).fontFamily);
     this.#fonts ??= {
       label: new Font(`${LABEL_FONT_PX}px ${family()}`),
@@ -140,13 +145,18 @@ export class StepSequence extends LitElement {
     };
     const fromUs = pagesStartUs(this.#beats, this.position.us, this.pages);
     this.#hasEarlier = fromUs > 0;
-    const view = this.session?.sequence(fromUs, fold) ?? this.stored;
+    const view = this.session?.sequence(fromUs, fold, scope) ?? this.stored;
     if (!view) return;
     const partitions = new Set(view.marks.flatMap(({ partition }) => partition ?? []));
     this.#hasSeveralPartitions ||=
       partitions.size > 1 || view.marks.some(({ partitionNumber = 0 }) => partitionNumber > 0);
 
-    this.#columns = placeColumns(timeline.lanes, view.us, fold, this.#axisWidth, this.width);
+    this.#columns = placeColumns(
+      timeline.lanes,
+      { nowUs: view.us, fold, clients: scope?.lanes },
+      this.#axisWidth,
+      this.width,
+    );
     const shown = new Set(this.#columns.flatMap(({ lanes }) => lanes));
     this.#layout = layOut(
       entriesOf(view, (lane) => shown.has(lane)),
@@ -159,16 +169,22 @@ export class StepSequence extends LitElement {
         nameFont: this.#fonts.name,
         frameLabel: (frame) => frameLabel(frame, language),
         markLabel: (run) => this.#markLabel(run),
-        laneName: (lane) => laneName(timeline, lane, language),
+        laneName: (lane) => this.#shortLaneName(lane),
       },
     );
+  }
+
+  #shortLaneName(lane: number): string {
+    const name = laneName(this.timeline, lane, this.language);
+    return this.timeline.lanes[lane]?.real ? shortText(name, REAL_NAME_CHARACTERS_MAX) : name;
   }
 
   #markLabel(run: MarkRun): string {
     const text = sequenceMessages[this.language];
     const { partition } = run.first;
     const label = markText(run, text.mark, "label", this.timeline, this.language);
-    return partition && this.#hasSeveralPartitions ? text.inPartition(partition, label) : label;
+    const whole = partition && this.#hasSeveralPartitions ? text.inPartition(partition, label) : label;
+    return this.timeline.lanes.some(({ real }) => real) ? shortNamesIn(whole) : whole;
   }
 
   override render(): TemplateResult {
@@ -221,7 +237,7 @@ export class StepSequence extends LitElement {
 
   /** A shared column is headed by the client that occupies it at the top of the viewport. */
   #headings(layout: Layout): TemplateResult {
-    const name = (lane: number): string => laneName(this.timeline, lane, this.language);
+    const name = (lane: number): string => this.#shortLaneName(lane);
     const headings = placeHeadings(this.#columns, (lane) => this.#fonts?.name.width(name(lane)) ?? 0, this.width);
     const rows = Math.max(0, ...headings.map(({ row }) => row)) + 1;
     const height = rows * LINE_PX + 4;

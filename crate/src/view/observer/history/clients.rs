@@ -4,13 +4,15 @@ use std::ops::Range;
 
 use bytes::Bytes;
 
+use super::meter::TopicMeters;
 use super::offset_set::OffsetSet;
 use super::partitions::is_user_topic;
 use super::sends::ProducerBatch;
 use super::{History, PartitionHistory, Send, SendState, Sender, kept};
 use crate::lab::Lab;
 use crate::node::{
-    CallId, Command, ConsumerRecord, EffectKind, Input, Note, RawResponse, RebalanceEvent, Reply, TopicPartition,
+    CallId, Command, ConsumerRecord, EffectKind, Input, Instant, Note, RawResponse, RebalanceEvent, Reply,
+    TopicPartition,
 };
 use crate::ordered::BTreeMap;
 use crate::runner::Java;
@@ -70,6 +72,8 @@ pub(in crate::view) struct ClientRecords {
     pub older: BTreeMap<String, OlderRecords>,
     /// The newest of the ranges that were deleted before it had read them.
     pub missed: Vec<Missed>,
+    /// A producer's sent records, or a consumer's received ones.
+    pub meters: TopicMeters,
     /// By leader epoch.
     received_offsets: BTreeMap<i32, ProcessedOffsets>,
     processed_offsets: ProcessedOffsets,
@@ -225,19 +229,19 @@ impl History {
         if let EventKind::Handled { input: Input::Command(call, command), .. } = &event.what
             && ordinal >= self.first_event
         {
-            self.command(client, *call, command, !recording.has_direct_control(ordinal));
+            self.command(client, *call, command, event.at, !recording.has_direct_control(ordinal));
         }
         for (index, effect) in (0..).zip(event.effects()) {
             match &effect.kind {
                 // A request's bytes are the effect after its note.
                 EffectKind::Note(note) => self.client_note(client, note, WriteId { ordinal, effect: index + 1 }),
-                EffectKind::Reply(call, reply) => self.reply(client, *call, reply),
+                EffectKind::Reply(call, reply) => self.reply(client, *call, reply, event.at),
                 _ => {}
             }
         }
     }
 
-    fn command(&mut self, index: usize, call: CallId, command: &Command, is_scripted: bool) {
+    fn command(&mut self, index: usize, call: CallId, command: &Command, at: Instant, is_scripted: bool) {
         let Some(client) = self.clients.get_mut(index) else { return };
         client.is_active = true;
         match command {
@@ -249,6 +253,7 @@ impl History {
                     is_scripted && !self.is_summarized,
                 );
                 client.sends.insert(call, id);
+                client.records.meters.add(&record.topic, at, 1);
             }
             Command::Close { .. } => client.closing = Some(call),
             Command::Assign { partitions } => client.assigned = partitions.clone(),
@@ -291,7 +296,7 @@ impl History {
         }
     }
 
-    fn reply(&mut self, client: usize, call: CallId, reply: &Reply) {
+    fn reply(&mut self, client: usize, call: CallId, reply: &Reply, at: Instant) {
         let Some(client) = self.clients.get_mut(client) else { return };
         let send = client.sends.get(&call).map_or(&[][..], std::slice::from_ref);
         match reply {
@@ -308,7 +313,10 @@ impl History {
             }
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
                 self.consumed += records.len() as u64;
-                records.iter().for_each(|record| client.receive(record));
+                for record in records {
+                    client.receive(record);
+                    client.records.meters.add(&record.partition.topic, at, 1);
+                }
             }
             Reply::Rebalance { event: RebalanceEvent::Revoked | RebalanceEvent::Lost, partitions } => {
                 client.revoked.extend_from_slice(partitions);

@@ -2,7 +2,9 @@
 //!
 //! A long live run keeps its newest records one by one, and the older ones as counts and offset sets.
 
+mod append_times;
 mod clients;
+mod meter;
 mod offset_set;
 mod partitions;
 mod rejection;

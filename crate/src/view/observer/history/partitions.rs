@@ -3,12 +3,15 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use super::append_times::AppendTimes;
+use super::meter::Meter;
 use super::offset_set::OffsetSet;
 use super::{Append, History, Rejection, Send, SendState, frame_read};
 use crate::node::{Effect, EffectKind, Note, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::record::MARKER_BYTES;
 use crate::sim::Event;
+use crate::view::RecordMark;
 use crate::view::run::Recording;
 use crate::wire::ApiKey;
 
@@ -27,6 +30,9 @@ pub(in crate::view) struct PartitionHistory {
     /// Whether any replica has been compacted.
     pub is_compacted: bool,
     pub rejection: Option<Rejection>,
+    /// What leaders have appended, without transaction markers.
+    pub meter: Meter,
+    pub append_times: AppendTimes,
     /// By node.
     pub replicas: BTreeMap<i32, ReplicaHistory>,
     /// By leader epoch.
@@ -156,6 +162,11 @@ impl PartitionHistory {
         sends.get(usize::try_from(offset - base).ok()?).copied()
     }
 
+    /// The mark of a record whose send is only counted.
+    pub fn older_mark(&self, leader_epoch: i32, offset: i64) -> Option<RecordMark> {
+        self.epochs.get(&leader_epoch)?.duplicates.contains(offset).then_some(RecordMark::Duplicate)
+    }
+
     /// Keeps the offsets of a send that is only counted from now on.
     pub(super) fn add_older(&mut self, send: &Send) {
         let leader = self.last_leader.and_then(|leader| self.replicas.get(&leader.node));
@@ -221,6 +232,10 @@ impl History {
             return None;
         }
         self.produced += count.unsigned_abs();
+        partition.meter.add(event.at, count.unsigned_abs());
+        if is_leader {
+            partition.append_times.push(offsets.start, event.at);
+        }
         Some(())
     }
 
@@ -251,6 +266,8 @@ impl History {
                 let replica = self.replica(partition, node)?;
                 replica.start = *offset;
                 replica.set_end(replica.end.max(*offset));
+                let partition = self.partitions.get_mut(partition)?;
+                partition.append_times.discard_before(partition.log_start()?);
             }
             Note::LogLoaded { partition, log_start, log_end, truncated } => {
                 let replica = self.replica(partition, node)?;

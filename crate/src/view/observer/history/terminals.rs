@@ -70,13 +70,15 @@ impl History {
                     sends.shared_sort();
                     terminal.sends.retain(|_, id| sends.binary_search(id).is_err());
                 }
-                Note::Observed(Observation::Batch { client, batch, records, .. }) => {
+                Note::Observed(Observation::Batch { client, batch, partition, records, .. }) => {
                     let ids = terminal.batches.get(batch).map_or(&[][..], |batch| &batch.sends);
                     for (id, record) in ids.iter().zip(records) {
                         self.sends.observe(*id, process, *client, record);
                     }
                     let client = self.real_clients.entry(Sender::Real(process, *client)).or_default();
-                    client.retries += records.iter().filter(|record| record.is_retry).count();
+                    let retries = records.iter().filter(|record| record.is_retry).count();
+                    client.retries += retries;
+                    client.records.meters.add(&partition.topic, event.at, (records.len() - retries) as u64);
                 }
                 Note::Observed(
                     Observation::Fetched { client, partition, records, newest, .. }
@@ -84,6 +86,7 @@ impl History {
                 ) if *records > 0 => {
                     self.consumed += u64::from(*records);
                     let client = self.real_clients.entry(Sender::Real(process, *client)).or_default();
+                    client.records.meters.add(&partition.topic, event.at, u64::from(*records));
                     let older = client.records.older.entry(partition.topic.clone()).or_default();
                     older.received += (*records as usize).saturating_sub(newest.len());
                     newest.iter().for_each(|record| client.receive(record));

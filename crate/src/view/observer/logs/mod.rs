@@ -2,7 +2,7 @@
 
 mod replica;
 
-pub(in crate::view) use replica::{Decoded, Entry, ReplicaLog, decode};
+pub(in crate::view) use replica::{Decoded, Entry, ReplicaLog, decode, visit_records};
 
 use super::history::{Append, History, Leadership, PartitionHistory, Send, SendState, TAIL_OFFSETS};
 use crate::config::topic_key;
@@ -60,11 +60,19 @@ pub(in crate::view) struct PartitionLog {
     pub entries: Vec<Entry>,
 }
 
+/// The records of a log, without transaction markers.
+pub(in crate::view) struct RecordCount {
+    pub in_log: usize,
+    /// By retention, compaction or DeleteRecords.
+    pub deleted: usize,
+}
+
 /// Counts of the records in all logs.
 #[derive(Default)]
 pub(in crate::view) struct LogTotals {
     /// Without transaction markers.
     pub in_log: usize,
+    pub deleted: usize,
     pub lost: usize,
     pub lost_with_acks_all: usize,
     pub duplicates: usize,
@@ -152,6 +160,16 @@ impl PartitionLog {
 
     pub fn entry_at(&self, offset: i64) -> Option<&Entry> {
         self.entries.get(usize::try_from(offset - self.reference().read_from).ok()?)
+    }
+
+    /// Of the reference log, including the part that was not read.
+    pub fn count(&self, lab: &Lab, history: &PartitionHistory, name: &TopicPartition) -> RecordCount {
+        let no_record = [RecordMark::CommitMarker, RecordMark::AbortMarker, RecordMark::Compacted].map(Some);
+        let (log, read) = (self.reference(), self.entries.iter().filter(|entry| !no_record.contains(&entry.mark)));
+        let in_log = read.count() + log.unread_records(lab, history, name);
+        let removed_to = if history.is_compacted { log.end } else { log.start };
+        let kept = log.markers(history, 0..removed_to) + if history.is_compacted { in_log } else { 0 };
+        RecordCount { in_log, deleted: (removed_to as usize).saturating_sub(kept) }
     }
 
     /// Looks up one copy of a record in the reference log.
@@ -302,17 +320,17 @@ impl<'a> Logs<'a> {
     /// Including the sends that are only counted, and the parts of the logs that were not read.
     pub fn totals(&self, lab: &Lab) -> LogTotals {
         let (lost, lost_with_acks_all) = self.history.sends.never_appended;
-        let mut totals = LogTotals { in_log: 0, lost, lost_with_acks_all, duplicates: self.duplicates };
+        let mut totals = LogTotals { in_log: 0, deleted: 0, lost, lost_with_acks_all, duplicates: self.duplicates };
         for (send, _) in self.history.sends.recent().iter().zip(&self.presence).filter(|(_, is)| **is == Presence::Lost)
         {
             totals.lost += 1;
             totals.lost_with_acks_all += usize::from(send.acks_all);
         }
-        let no_record = [RecordMark::CommitMarker, RecordMark::AbortMarker, RecordMark::Compacted].map(Some);
         for (name, log) in &self.partitions {
             let (Some(history), reference) = (self.history.partitions.get(name), log.reference()) else { continue };
-            totals.in_log += log.entries.iter().filter(|entry| !no_record.contains(&entry.mark)).count();
-            totals.in_log += reference.unread_records(lab, history, name);
+            let count = log.count(lab, history, name);
+            totals.in_log += count.in_log;
+            totals.deleted += count.deleted;
             for (epoch, offsets) in &history.epochs {
                 // A log loses an epoch's records from the end.
                 let kept =

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use crate::lab::Lab;
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
-use crate::record::{Batch, EndTransactionMarker};
+use crate::record::{Batch, EndTransactionMarker, Record};
 use crate::sim::ProcessState;
 use crate::view::RecordMark;
 use crate::view::observer::history::{PartitionHistory, ReplicaHistory};
@@ -43,13 +43,18 @@ pub(in crate::view) struct Entry {
 /// A record's offset, key and value.
 pub(in crate::view) type Decoded = (i64, Option<Bytes>, Option<Bytes>);
 
-/// The records of a batch. Empty for a control batch, or one that cannot be read.
+/// Visits none of a control batch, or of one that cannot be read.
+pub(in crate::view) fn visit_records(batch: &Batch<Bytes>, visit: &mut dyn FnMut(Record<'_>)) {
+    if let Some(bytes) = batch.decompressed_records(DECOMPRESSED_BYTES_MAX).ok().filter(|_| !batch.is_control_batch()) {
+        batch.records_in(&bytes).map_while(Result::ok).for_each(visit);
+    }
+}
+
+/// The records that [`visit_records`] visits.
 pub(in crate::view) fn decode(batch: &Batch<Bytes>) -> Vec<Decoded> {
-    let bytes = batch.decompressed_records(DECOMPRESSED_BYTES_MAX).ok().filter(|_| !batch.is_control_batch());
-    let Some(bytes) = bytes else { return Vec::new() };
-    let records = batch.records_in(&bytes).map_while(Result::ok);
-    let copy = Bytes::copy_from_slice;
-    records.map(|record| (record.offset, record.key.map(copy), record.value.map(copy))).collect()
+    let (mut records, copy) = (Vec::new(), Bytes::copy_from_slice);
+    visit_records(batch, &mut |record| records.push((record.offset, record.key.map(copy), record.value.map(copy))));
+    records
 }
 
 /// The offsets of a batch's records, if compaction has removed any.
@@ -60,7 +65,7 @@ fn remaining_offsets(batch: &Batch<Bytes>) -> Option<Vec<i64>> {
 
 impl ReplicaLog {
     /// Reads at least the batches from `offset` on.
-    pub(super) fn read(
+    pub fn read(
         lab: &Lab,
         history: &PartitionHistory,
         name: &TopicPartition,
@@ -147,7 +152,7 @@ impl ReplicaLog {
     }
 
     /// One for each offset that was read, with the marks that come from transactions and compaction.
-    pub(super) fn entries(&self, history: &PartitionHistory) -> Vec<Entry> {
+    pub fn entries(&self, history: &PartitionHistory) -> Vec<Entry> {
         let compacted = |offset| Entry {
             offset,
             leader_epoch: self.history.epoch_at(offset).unwrap_or(-1),
@@ -203,11 +208,15 @@ impl ReplicaLog {
                 };
             }
         }
-        let markers = history.epochs.iter().flat_map(|(epoch, offsets)| {
-            self.ranges_of(*epoch)
-                .map(move |range| offsets.markers.count(range.start.max(from)..range.end.min(self.read_from)))
+        (records + (self.read_from - from) as usize).saturating_sub(self.markers(history, from..self.read_from))
+    }
+
+    /// How many transaction markers it has, or has had and deleted, at these offsets.
+    pub(super) fn markers(&self, history: &PartitionHistory, Range { start, end }: Range<i64>) -> usize {
+        let counts = history.epochs.iter().flat_map(|(epoch, offsets)| {
+            self.ranges_of(*epoch).map(move |range| offsets.markers.count(range.start.max(start)..range.end.min(end)))
         });
-        (records + (self.read_from - from) as usize).saturating_sub(markers.sum())
+        counts.sum()
     }
 
     /// The first offset of the oldest transaction that has no marker below the high watermark, among the batches read.

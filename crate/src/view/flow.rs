@@ -1,0 +1,207 @@
+//! An application at one position: which clients write and read each topic, how much and how fast.
+
+use serde::Serialize;
+
+use super::observer::Observer;
+use super::observer::history::{ClientHistory, Sender};
+use super::story::since;
+use super::{Snapshot, Status};
+use crate::experiment::ClientKind;
+use crate::node::{GroupState, Instant, TopicPartition};
+
+#[derive(Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub struct Flow {
+    /// By name, without the internal ones.
+    topics: Vec<FlowTopic>,
+    clients: Vec<FlowClients>,
+}
+
+#[derive(Default, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct FlowTopic {
+    name: String,
+    partitions: usize,
+    /// How many of them have no leader.
+    offline: usize,
+    /// What the leaders have appended, without transaction markers.
+    records: u64,
+    /// Records per second.
+    rate: f64,
+    /// By retention, compaction or DeleteRecords.
+    deleted: usize,
+    /// When its first record was appended.
+    first_us: Option<i64>,
+}
+
+#[derive(Clone, Copy, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum FlowKind {
+    Producer,
+    Group,
+    /// Without a group.
+    Consumer,
+}
+
+/// A group's members, or the producers or other consumers with one `client.id`.
+#[derive(Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct FlowClients {
+    kind: FlowKind,
+    name: String,
+    /// A group's members now, or the clients that are connected.
+    active: usize,
+    state: Option<GroupState>,
+    /// The last error of a connected one, until its next success.
+    error: Option<&'static str>,
+    /// The names of their cards, including former members.
+    cards: Vec<String>,
+    lanes: Vec<usize>,
+    links: Vec<FlowLink>,
+}
+
+/// What some clients have sent to a topic, or fetched from it.
+#[derive(Default, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub(crate) struct FlowLink {
+    topic: String,
+    records: u64,
+    /// Records per second.
+    rate: f64,
+    /// `None` unless a group has committed an offset.
+    lag: Option<i64>,
+}
+
+/// One real or simulated client.
+struct Client<'a> {
+    lane: usize,
+    card: &'a str,
+    kind: ClientKind,
+    group: Option<String>,
+    is_connected: bool,
+    error: Option<&'static str>,
+    assignment: Vec<&'a TopicPartition>,
+    history: Option<&'a ClientHistory>,
+}
+
+impl FlowClients {
+    fn new(kind: FlowKind, name: String) -> FlowClients {
+        let (cards, lanes, links) = Default::default();
+        FlowClients { kind, name, active: 0, state: None, error: None, cards, lanes, links }
+    }
+
+    fn link(&mut self, topic: &str) -> &mut FlowLink {
+        let index = self.links.iter().position(|link| link.topic == topic).unwrap_or(self.links.len());
+        if index == self.links.len() {
+            self.links.push(FlowLink { topic: topic.to_owned(), ..FlowLink::default() });
+        }
+        &mut self.links[index]
+    }
+
+    fn add(&mut self, client: &Client<'_>, now: Instant) {
+        self.cards.push(client.card.to_owned());
+        self.lanes.push(client.lane);
+        self.active += usize::from(client.is_connected && self.kind != FlowKind::Group);
+        self.error = self.error.or(client.error.filter(|_| client.is_connected));
+        client.assignment.iter().for_each(|partition| _ = self.link(&partition.topic));
+        for (topic, meter) in client.history.iter().flat_map(|history| &history.records.meters.0) {
+            let link = self.link(topic);
+            link.records += meter.total;
+            link.rate += meter.rate(now);
+        }
+    }
+}
+
+impl Snapshot<'_> {
+    pub(super) fn flow(&self) -> Flow {
+        let (observer, now) = (Observer::new(*self), self.lab.world().now());
+        let mut nodes = groups(&observer);
+        for client in clients(&observer) {
+            let client_id = &self.story.lanes[client.lane].name;
+            let (kind, name) = match (client.kind, &client.group) {
+                (ClientKind::Admin | ClientKind::Raw, _) => continue,
+                (ClientKind::Producer, _) => (FlowKind::Producer, client_id),
+                (_, Some(group)) => (FlowKind::Group, group),
+                (_, None) => (FlowKind::Consumer, client_id),
+            };
+            let index = nodes.iter().position(|node| node.kind == kind && node.name == *name).unwrap_or(nodes.len());
+            if index == nodes.len() {
+                nodes.push(FlowClients::new(kind, name.clone()));
+            }
+            nodes[index].add(&client, now);
+        }
+        Flow { topics: topics(&observer, now), clients: nodes }
+    }
+}
+
+fn groups(observer: &Observer<'_>) -> Vec<FlowClients> {
+    let mut nodes = Vec::new();
+    for group in observer.groups() {
+        let mut node = FlowClients::new(FlowKind::Group, group.id.clone());
+        (node.active, node.state) = (group.members.len(), Some(group.state));
+        for offset in &group.offsets {
+            let link = node.link(&offset.partition.topic);
+            link.lag = offset.lag.map(|lag| lag.max(0) + link.lag.unwrap_or(0)).or(link.lag);
+        }
+        nodes.push(node);
+    }
+    nodes
+}
+
+fn clients<'a>(observer: &Observer<'a>) -> Vec<Client<'a>> {
+    let (Snapshot { lab, story, .. }, history) = (observer.snapshot, observer.history);
+    let mut clients = Vec::new();
+    for (lane, of) in story.lanes.iter().enumerate() {
+        for (index, client) in
+            lab.frame_observer(of.process).map_or(&[][..], |frames| frames.clients()).iter().enumerate()
+        {
+            clients.push(Client {
+                lane,
+                card: &client.name,
+                kind: client.kind,
+                group: client.group.clone(),
+                is_connected: !client.connections.is_empty(),
+                error: client.error.map(|(_, error)| error.name()),
+                assignment: client.assignment.iter().collect(),
+                history: history.real_clients.get(&Sender::Real(of.process, index)),
+            });
+        }
+        let Some((index, client)) = of.client.and_then(|index| Some((index, lab.experiment().clients.get(index)?)))
+        else {
+            continue;
+        };
+        let history = history.clients.get(index);
+        clients.push(Client {
+            lane,
+            card: &client.name,
+            kind: client.kind,
+            group: observer.config(index).remove("group.id"),
+            is_connected: matches!(observer.client_status(index), Status::Idle | Status::Running),
+            error: history.and_then(|history| history.error),
+            assignment: history.map(|history| history.assigned.iter().collect()).unwrap_or_default(),
+            history,
+        });
+    }
+    clients
+}
+
+fn topics(observer: &Observer<'_>, now: Instant) -> Vec<FlowTopic> {
+    let (lab, mut topics) = (observer.snapshot.lab, Vec::<FlowTopic>::new());
+    for (name, log) in &observer.logs().partitions {
+        let Some(history) = observer.history.partitions.get(name) else { continue };
+        let same = topics.pop_if(|last| last.name == name.topic);
+        let mut topic = same.unwrap_or_else(|| FlowTopic { name: name.topic.clone(), ..FlowTopic::default() });
+        topic.partitions += 1;
+        topic.offline += usize::from(log.metadata.leadership.leader.is_none());
+        topic.records += history.meter.total;
+        topic.rate += history.meter.rate(now);
+        topic.deleted += log.count(lab, history, name).deleted;
+        let first_us = history.meter.since.map(|at| since(lab.begun().unwrap_or_default(), at));
+        topic.first_us = first_us.into_iter().chain(topic.first_us).min();
+        topics.push(topic);
+    }
+    topics
+}

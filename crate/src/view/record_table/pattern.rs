@@ -1,0 +1,75 @@
+//! What a search looks for in a record's bytes.
+
+use crate::record::Record;
+
+pub(super) struct Pattern {
+    /// In lower case.
+    text: Vec<u8>,
+    is_whole_word: bool,
+    /// If the text is `0x` and hex digits: those bytes.
+    hex: Vec<u8>,
+    /// If the text is a number: its encodings.
+    numbers: Vec<Vec<u8>>,
+}
+
+fn from_hex(text: &str) -> Option<Vec<u8>> {
+    let digits = text.strip_prefix("0x")?;
+    (0..digits.len()).step_by(2).map(|at| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok()).collect()
+}
+
+impl Pattern {
+    /// `None` for an empty text, which every record matches.
+    pub fn new(text: &str, is_whole_word: bool) -> Option<Pattern> {
+        let numbers = [
+            text.parse::<i32>().ok().map(|number| number.to_be_bytes().to_vec()),
+            text.parse::<i64>().ok().map(|number| number.to_be_bytes().to_vec()),
+            text.parse::<f64>().ok().map(|number| number.to_be_bytes().to_vec()),
+        ];
+        (!text.is_empty()).then(|| Pattern {
+            text: text.as_bytes().to_ascii_lowercase(),
+            is_whole_word,
+            hex: from_hex(text).unwrap_or_default(),
+            numbers: numbers.into_iter().flatten().collect(),
+        })
+    }
+
+    pub fn matches(&self, record: &Record<'_>) -> bool {
+        let is_in = |bytes: Option<&[u8]>| bytes.is_some_and(|bytes| self.is_in(bytes));
+        is_in(record.key)
+            || is_in(record.value)
+            || record.headers().any(|(name, value)| self.is_in(name) || is_in(value))
+    }
+
+    fn is_in(&self, bytes: &[u8]) -> bool {
+        self.numbers.iter().any(|number| number == bytes)
+            || (!self.hex.is_empty() && bytes.windows(self.hex.len()).any(|window| window == self.hex))
+            || self.has_text(bytes)
+    }
+
+    fn has_text(&self, bytes: &[u8]) -> bool {
+        let is_word = |at: usize| bytes.get(at).is_some_and(u8::is_ascii_alphanumeric);
+        let (first, len) = (self.text[0] | 0x20, self.text.len());
+        // The first comparison is a fast filter: letters of both cases differ in one bit.
+        (0..(bytes.len() + 1).saturating_sub(len)).any(|at| {
+            bytes[at] | 0x20 == first
+                && bytes[at..at + len].eq_ignore_ascii_case(&self.text)
+                && !(self.is_whole_word && (is_word(at.wrapping_sub(1)) || is_word(at + len)))
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_text_is_found_as_text_as_a_number_and_as_hex() {
+        let finds = |text, is_whole_word, bytes: &[u8]| Pattern::new(text, is_whole_word).unwrap().is_in(bytes);
+        assert!(finds("Order-1", false, b"{\"id\":\"ORDER-10\"}"));
+        assert!(!finds("order-1", true, b"order-10"));
+        assert!(finds("order-1", true, b"order-10 order-1"));
+        assert!(finds("42", true, &42_i64.to_be_bytes()));
+        assert!(finds("0xff01", false, &[0, 0xff, 1]));
+        assert!(!finds("0xf", false, &[0xf]));
+    }
+}

@@ -1,0 +1,26 @@
+//! The views of a real application, at the position.
+
+use super::{Session, SessionError};
+use crate::node::TopicPartition;
+use crate::view::flow::Flow;
+use crate::view::record_table::{RecordQuery, RecordRow, RecordTable};
+
+#[cfg_attr(not(target_arch = "wasm32"), allow(dead_code))]
+impl Session {
+    pub(crate) fn flow(&self) -> Result<Flow, SessionError> {
+        Ok(self.run()?.snapshot().flow())
+    }
+
+    pub(crate) fn record_table(&self, query: &RecordQuery) -> Result<RecordTable, SessionError> {
+        Ok(self.run()?.snapshot().record_table(query))
+    }
+
+    /// `None` unless the leader's log has it.
+    pub(crate) fn record_row(
+        &self,
+        partition: &TopicPartition,
+        offset: i64,
+    ) -> Result<Option<RecordRow>, SessionError> {
+        Ok(self.run()?.snapshot().record_row(partition, offset))
+    }
+}

@@ -1,0 +1,27 @@
+//! The flow and the records of a real application.
+
+use tsify::Ts;
+use wasm_bindgen::prelude::*;
+
+use super::{Result, Session, to_js};
+use crate::node::TopicPartition;
+use crate::view::flow::Flow;
+use crate::view::record_table::{RecordQuery, RecordRow, RecordTable};
+
+#[wasm_bindgen]
+impl Session {
+    pub fn flow(&self) -> Result<Ts<Flow>> {
+        to_js(self.0.flow()?)
+    }
+
+    #[wasm_bindgen(js_name = recordTable)]
+    pub fn record_table(&self, query: Ts<RecordQuery>) -> Result<Ts<RecordTable>> {
+        to_js(self.0.record_table(&query.to_rust()?)?)
+    }
+
+    /// Undefined unless the leader's log has it.
+    #[wasm_bindgen(js_name = recordRow)]
+    pub fn record_row(&self, topic: String, partition: i32, offset: f64) -> Result<Option<Ts<RecordRow>>> {
+        self.0.record_row(&TopicPartition { topic, partition }, offset as i64)?.map(to_js).transpose()
+    }
+}

@@ -1,0 +1,76 @@
+// Which picture the live view shows: an application's flow, the brokers, or the brokers with one node of the flow.
+
+import { html, nothing, type TemplateResult } from "lit";
+
+import type { Flow, Scene } from "../engine/index.js";
+import { tabs } from "../lab/controls.js";
+import type { OpenRun, RunState } from "../lab/run-state.js";
+import { applicationMessages } from "../messages/application.js";
+import type { Language } from "../messages/language.js";
+import { requests, type PictureName } from "../playground/commands.js";
+import type { LiveRun } from "../playground/live-run.js";
+import type { ShownPart } from "../playground/viewer.js";
+import { shortText } from "../short-name.js";
+import "../views/flow/flow-view.js";
+import { partOf, type NodeId } from "../views/flow/graph.js";
+
+/** With one topic and no more groups than this, the flow would show nothing that the brokers' picture does not. */
+const SIMPLE_GROUPS_MAX = 2;
+/** The legend may be out of view. */
+const OVERFLOW_PX_MAX = 30;
+const TAB_CHARACTERS_MAX = 44;
+
+export class Pictures {
+  /** Undefined until the reader or the lack of room has decided. The brokers are shown meanwhile. */
+  shown: PictureName | undefined;
+  #isOffered = false;
+  #read: { state: RunState; flow: Flow } | undefined;
+
+  get selected(): NodeId | undefined {
+    return typeof this.shown === "object" ? this.shown : undefined;
+  }
+
+  #flowOf({ session, state }: OpenRun): Flow {
+    if (this.#read?.state !== state) this.#read = { state, flow: session.flow() };
+    return this.#read.flow;
+  }
+
+  part(run: OpenRun): ShownPart {
+    if (!this.selected) return { topics: [] };
+    const { scope, cards } = partOf(this.#flowOf(run), this.selected);
+    return { topics: scope.topics, cards, scope };
+  }
+
+  /** Whether to open the flow, because the brokers' picture that `root` has drawn does not fit. */
+  needsFlow(root: ParentNode): boolean {
+    const cluster = this.shown === undefined && this.#isOffered && root.querySelector(".cluster");
+    if (!cluster) return false;
+    const hasNoLogs = cluster.querySelector(".tiles:not(.followers)") !== null;
+    return hasNoLogs || cluster.scrollHeight > cluster.clientHeight + OVERFLOW_PX_MAX;
+  }
+
+  /** The tabs above the picture. Once there, they stay, so that rewinding does not move the picture. */
+  heading({ controls }: LiveRun, { groups }: Scene, language: Language): unknown {
+    this.#isOffered ||= controls.topics.length > 1 || groups.length > SIMPLE_GROUPS_MAX;
+    if (!this.#isOffered) return nothing;
+    const { pictures: views, flow: text } = applicationMessages[language];
+    const { selected, shown = "brokers" } = this;
+    const labels = {
+      flow: text.tab,
+      brokers: text.brokers,
+      ...(selected && { selected: `${text.kinds[selected.kind]} ${shortText(selected.name, TAB_CHARACTERS_MAX)}` }),
+    };
+    const choose = (tab: keyof typeof labels): ((event: Event) => void) =>
+      requests({ do: "show-picture", picture: tab === "selected" ? shown : tab });
+    const current = typeof shown === "object" ? "selected" : shown;
+    return html`<div class="pane-heading">
+      ${tabs(Object.keys(labels) as (keyof typeof labels)[], current, { views, tabs: labels }, choose, "picture")}
+    </div>`;
+  }
+
+  /** Undefined unless it is shown. */
+  flow(run: OpenRun, language: Language): TemplateResult | undefined {
+    if (this.shown !== "flow") return undefined;
+    return html`<step-flow .flow=${this.#flowOf(run)} .language=${language}></step-flow>`;
+  }
+}

@@ -1,0 +1,52 @@
+// Orders an application's flow into three columns, and finds what belongs to one of its nodes.
+// Every link joins a topic to a client, so the columns are fixed and need no layout library.
+
+import type { Flow, FlowClients, FlowKind, FlowTopic, Scope } from "../../engine/index.js";
+
+export interface NodeId {
+  kind: FlowKind | "topic";
+  name: string;
+}
+
+export interface Columns {
+  producers: FlowClients[];
+  topics: FlowTopic[];
+  consumers: FlowClients[];
+}
+
+export const isSameNode = (one: NodeId, other: NodeId | undefined): boolean =>
+  one.kind === other?.kind && one.name === other.name;
+
+/** Topics are in the order of their first records, which is that of a pipeline. Clients are level with their topics. */
+export function columnsOf(flow: Flow): Columns {
+  const used = new Set(flow.clients.flatMap(({ links }) => links.map(({ topic }) => topic)));
+  const rank = ({ name, firstUs }: FlowTopic): number => firstUs ?? Number.MAX_SAFE_INTEGER - Number(used.has(name));
+  const topics = flow.topics.toSorted((one, other) => rank(one) - rank(other));
+  const rows = new Map(topics.map(({ name }, row) => [name, row]));
+  const meanRow = ({ links }: FlowClients): number => {
+    const own = links.flatMap(({ topic }) => rows.get(topic) ?? []);
+    return own.length > 0 ? own.reduce((sum, row) => sum + row) / own.length : topics.length;
+  };
+  const clients = flow.clients.toSorted((one, other) => meanRow(one) - meanRow(other));
+  return {
+    producers: clients.filter(({ kind }) => kind === "producer"),
+    topics,
+    consumers: clients.filter(({ kind }) => kind !== "producer"),
+  };
+}
+
+/** A topic with the clients that use it, or clients with the topics that they use. */
+export function partOf({ clients: all }: Flow, node: NodeId): { scope: Scope; cards: string[] } {
+  const isTopic = node.kind === "topic";
+  const clients = all.filter((own) =>
+    isTopic ? own.links.some(({ topic }) => topic === node.name) : isSameNode(own, node),
+  );
+  return {
+    scope: {
+      topics: isTopic ? [node.name] : clients.flatMap(({ links }) => links.map(({ topic }) => topic)).sort(),
+      groups: clients.filter(({ kind }) => kind === "group").map(({ name }) => name),
+      lanes: clients.flatMap(({ lanes }) => lanes),
+    },
+    cards: clients.flatMap(({ cards }) => cards),
+  };
+}

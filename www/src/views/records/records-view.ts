@@ -1,0 +1,171 @@
+// The Records tab: the newest records of the leaders' logs, and a search that follows one across topics.
+
+import { LitElement, html, nothing, type PropertyValues, type TemplateResult } from "lit";
+import { property, state } from "lit/decorators.js";
+import { repeat } from "lit/directives/repeat.js";
+
+import { customElement } from "../../custom-element.js";
+import type { GroupView, Position, RecordRow, RecordTable, Session } from "../../engine/index.js";
+import { seconds } from "../../format.js";
+import { command } from "../../lab/commands.js";
+import { applicationMessages } from "../../messages/application.js";
+import { clusterMessages } from "../../messages/cluster.js";
+import type { Language } from "../../messages/language.js";
+import { request } from "../../playground/commands.js";
+import { shortName } from "../../short-name.js";
+import { shared } from "../../theme.js";
+import { partitionName } from "../cluster/labels.js";
+import { payloadLabel, recordContent } from "./record-content.js";
+import { recordsStyles } from "./records.css.js";
+
+const PAGE_ROWS = 50;
+const TYPING_PAUSE_MS = 200;
+/** While time runs, rows stay in place for this long, and reading them takes at most this share of the time. */
+const REFRESH_MS = 1000;
+const WORK_SHARE = 0.1;
+const END_CHARACTERS = { partition: 13, key: 4 };
+
+const idOf = ({ partition, offset }: RecordRow): string => `${partitionName(partition)} ${offset}`;
+
+@customElement("step-records")
+export class StepRecords extends LitElement {
+  @property({ attribute: false }) session!: Session;
+  @property({ attribute: false }) position!: Position;
+  @property({ attribute: false }) playing = false;
+  /** If empty, all. */
+  @property({ attribute: false }) topics: string[] = [];
+  @property({ attribute: false }) groups: GroupView[] = [];
+  @property() language: Language = "en";
+
+  @state() private text = "";
+  @state() private isWholeWord = false;
+  @state() private rows = PAGE_ROWS;
+  @state() private opened: RecordRow | undefined;
+
+  #table: RecordTable = { rows: [], matches: 0, deleted: 0 };
+  #read = { query: "", event: -1, nextMs: 0 };
+  #typing: ReturnType<typeof setTimeout> | undefined;
+
+  static override styles = [shared, recordsStyles];
+
+  /** Typing can end while the session replays. The new position then causes another update. */
+  protected override shouldUpdate(): boolean {
+    return this.isConnected && this.session.work(0).ready;
+  }
+
+  protected override willUpdate(changed: PropertyValues): void {
+    if (changed.has("text")) this.rows = PAGE_ROWS;
+    const { session, topics, text, isWholeWord, rows, position, opened } = this;
+    const [query, start] = [{ topics, text: text.trim(), isWholeWord, rows }, performance.now()];
+    const isStale = position.event !== this.#read.event && (!this.playing || start >= this.#read.nextMs);
+    if (!isStale && JSON.stringify(query) === this.#read.query) return;
+    this.#table = session.recordTable(query);
+    if (opened) this.opened = this.#whole(opened);
+    const nextMs = start + Math.max(REFRESH_MS, (performance.now() - start) / WORK_SHARE);
+    this.#read = { query: JSON.stringify(query), event: position.event, nextMs };
+  }
+
+  #whole({ partition: { topic, partition }, offset }: RecordRow): RecordRow | undefined {
+    return this.session.recordRow(topic, partition, offset);
+  }
+
+  override render(): TemplateResult {
+    const text = applicationMessages[this.language].records;
+    const { rows, matches, deleted } = this.#table;
+    const summary = [
+      matches === 0 ? text.none : this.text.trim() ? text.found(matches) : text.total(matches),
+      ...(this.topics.length > 0 ? [text.onlyIn(this.topics)] : []),
+      ...(deleted > 0 ? [text.deleted(deleted)] : []),
+    ];
+    return html`<div class="search">
+        <input
+          type="search"
+          aria-label=${text.search}
+          placeholder=${text.search}
+          .value=${this.text}
+          @input=${this.#onInput}
+        />
+        <label>
+          <input type="checkbox" .checked=${this.isWholeWord} @change=${() => (this.isWholeWord = !this.isWholeWord)} />
+          ${text.wholeWord}
+        </label>
+      </div>
+      <p class="summary">${summary.join(" ")}</p>
+      <div class="scroller">
+        <table>
+          <thead>
+            <tr>
+              ${Object.entries(text.columns).map(([name, label]) => html`<th class=${name}>${label}</th>`)}
+            </tr>
+          </thead>
+          <tbody>
+            ${repeat(rows, idOf, (row) => this.#row(row))}
+          </tbody>
+        </table>
+        ${rows.length < matches ? html`<button class="more" @click=${() => (this.rows *= 2)}>${text.more}</button>` : nothing}
+      </div>`;
+  }
+
+  #row(row: RecordRow): TemplateResult {
+    const text = applicationMessages[this.language].records;
+    const { partition, offset, us, key, value, headers, headerCount, view } = row;
+    const opened = this.opened && idOf(this.opened) === idOf(row) ? this.opened : undefined;
+    const position = text.position(partitionName(partition), offset);
+    const headerList = headers.map((header) => `${header.name}=${payloadLabel(header.value)}`).join(", ");
+    return html`<tr class="row" @click=${() => this.#toggle(opened ? undefined : row)}>
+        <td class="time">${seconds(us)}</td>
+        <td class="position">
+          <button aria-expanded=${opened !== undefined} aria-label=${position} title=${position}>
+            <span>${shortName(partitionName(partition), END_CHARACTERS.partition)}</span> <small>${offset}</small>
+          </button>
+        </td>
+        <td class="key ${key ? "" : "null"}">${shortName(payloadLabel(key), END_CHARACTERS.key)}</td>
+        <td class="value ${value ? "" : "null"}">
+          ${view.mark ? html`<mark>${clusterMessages[this.language].marks[view.mark]}</mark>` : nothing}
+          ${payloadLabel(value)}
+        </td>
+        <td class="headers">${headerCount || nothing} <span>${headerList}</span></td>
+      </tr>
+      ${opened ? this.#content(opened) : nothing}`;
+  }
+
+  #content(row: RecordRow): TemplateResult {
+    const text = applicationMessages[this.language].records;
+    const { key } = row;
+    const explain = ({ currentTarget: anchor }: Event): void => {
+      if (anchor instanceof Element) request(this, { do: "explain-record", row, anchor });
+    };
+    return html`<tr class="content">
+      <td colspan=${Object.keys(text.columns).length}>
+        <p class="actions">
+          ${key?.text ? html`<button @click=${() => this.#find(key.text)}>${text.follow}</button>` : nothing}
+          <button @click=${explain}>${row.view.record === undefined ? text.rewindAndWhy : text.why}</button>
+        </p>
+        ${recordContent(row, this.groups, text)}
+      </td>
+    </tr>`;
+  }
+
+  /** Time stops, or new rows would push the record out of view. */
+  #toggle(row: RecordRow | undefined): void {
+    if (!this.shouldUpdate()) return;
+    this.opened = row && this.#whole(row);
+    if (row && this.playing) command(this, { do: "play-or-pause" });
+    void this.updateComplete.then(() => {
+      for (const part of [".content", ".row:has(+ .content)"])
+        this.renderRoot.querySelector(part)?.scrollIntoView({ block: "nearest" });
+    });
+  }
+
+  #find(key: string): void {
+    [this.text, this.isWholeWord, this.opened] = [key, true, undefined];
+    this.renderRoot.querySelector("input")?.focus();
+    if (this.topics.length > 0) request(this, { do: "show-picture", picture: "flow" });
+  }
+
+  #onInput({ target }: Event): void {
+    clearTimeout(this.#typing);
+    if (target instanceof HTMLInputElement)
+      this.#typing = setTimeout(() => (this.text = target.value), TYPING_PAUSE_MS);
+  }
+}
