@@ -53,13 +53,13 @@ export class Room implements ReactiveController {
 
   /**
    * Call after each render. `state` changes with the position. For one state the height only shrinks, so that cards
-   * which wrap cannot make the layout oscillate. Cards do not shrink while `period` stays the same.
+   * which wrap cannot make the layout oscillate. Cards do not shrink while `period` has the same items.
    */
-  measure(state: unknown, period?: unknown): void {
+  measure(state: unknown, ...period: unknown[]): void {
     const cluster = this.#host.renderRoot.querySelector(".cluster");
     const brokers = cluster?.querySelector(".brokers");
     if (!cluster || !brokers || brokers.clientWidth === 0) return;
-    this.#cards.keep(cluster, [period, cluster.clientWidth, cluster.className]);
+    this.#cards.keep(cluster, [...period, cluster.clientWidth, cluster.className]);
     const stacked = [...cluster.querySelectorAll(".side")].filter(
       (side) => side.clientWidth === brokers.parentElement?.clientWidth,
     );

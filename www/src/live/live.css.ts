@@ -68,7 +68,7 @@ export const liveStyles = css`
   .card.real h3 {
     display: -webkit-box;
     -webkit-box-orient: vertical;
-    -webkit-line-clamp: 3;
+    -webkit-line-clamp: 4;
     white-space: normal;
     overflow-wrap: anywhere;
   }

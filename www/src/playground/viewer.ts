@@ -330,7 +330,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const realClients = run.state.timeline.lanes.filter(({ real }) => real);
     const counts = [nodes, clients, realClients].map(({ length }) => length);
     const shown = JSON.stringify(this.shownPart(run));
-    this.#room.measure([...counts, shown, ...topics.map((t) => t.partitions)].join(), this.drawer);
+    this.#room.measure([...counts, shown, ...topics.map((t) => t.partitions)].join(), this.drawer, shown);
     this.#motion.follow(this.renderRoot, this.#continuous && run.speed <= 1 && !this.#rate.isHigh);
   }
 }

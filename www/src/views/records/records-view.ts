@@ -90,7 +90,7 @@ export class StepRecords extends LitElement {
           ${text.wholeWord}
         </label>
       </div>
-      <p class="summary">${summary.join(" ")}</p>
+      <p class="summary">${summary.join(this.language === "zh" ? "" : " ")}</p>
       <div class="scroller">
         <table>
           <thead>
