@@ -3,6 +3,7 @@
 //! Simulation happens only in [`Session::work`], which the caller can interrupt after any event. Only the current branch
 //! has a run. The others are a journal and an outcome, and are replayed when the reader returns to one.
 
+mod application;
 mod branches;
 mod challenge;
 mod checks;
@@ -153,6 +154,9 @@ impl Session {
             }
         }
         self.check_replay()?;
+        if let Some(run) = self.replay.run_mut() {
+            run.builder.extend_frames_in_flight();
+        }
         let run = self.run().ok();
         let limit = run.and_then(Run::limit);
         Ok(Progress {
