@@ -103,6 +103,7 @@ test("a sweep reports a failing exit code, and keeps the output", async () => {
 test("a finding that needs no fault is shown once, and no fault is blamed for it", async () => {
   const { status, stdout } = await sweep("--runs 1", PRODUCER, "idempotent", "fenced");
   expect(stdout).toMatch(/^Without a fault\n {2}producer-fenced: .*\n {2}Report.*\n {2}Output.*\n0 of 1 fault/);
+  expect(stdout).toContain("The run without a fault has 1 finding of harm");
   expect(status).toBe(0);
 });
 

@@ -69,6 +69,8 @@ export async function runSweep(sweep: Sweep, print: Print): Promise<Summary> {
   const [unreached, leftOut] = [faults.length - hits.length, all.length - faults.length];
   if (unreached > 0) print(`${counted(unreached, "fault")} matched no request, because the runs differ.`);
   if (leftOut > 0) print(`Left out ${counted(leftOut, "fault")}. --runs ${all.length} tries all.`);
+  const harm = known.filter(({ severity }) => severity === "harm").length;
+  if (harm > 0) print(`The run without a fault has ${counted(harm, "finding")} of harm, which no fault is blamed for.`);
   const summary = finish(gapIn(tried, sweep), leftOut);
   if (summary.passed && sweep.check === undefined && known.length === 0) print(`${noFindings.en}\n${OWN_CHECK}`);
   return summary;
