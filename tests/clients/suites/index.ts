@@ -3,6 +3,7 @@ import { CLIENTS, SHARE_MEMBERS } from "../harness/clients.ts";
 import { killPrograms } from "../harness/program.ts";
 import type { Context } from "../harness/suite.ts";
 import { TARGETS } from "../harness/targets.ts";
+import { BUGS, bugs } from "./bugs.ts";
 import { connect } from "./connect.ts";
 import { MEMBERS, groups } from "./groups.ts";
 import { LIVE_RUNS, live } from "./live.ts";
@@ -29,6 +30,7 @@ export const SUITES = {
   connect: { run: connect, names: ["connect"] },
   "injected-errors": { run: injectedErrors, names: Object.keys(APPLICATIONS), targets: ["broker"] },
   findings: { run: findings, names: ["findings"], targets: ["broker"] },
+  bugs: { run: bugs, names: Object.keys(BUGS), targets: ["broker"] },
   live: { run: live, names: LIVE_RUNS.map(({ name }) => name), targets: ["cluster"] },
 };
 

@@ -1,0 +1,85 @@
+// Applications with a common bug (see README.md). Arguments: the bug's name, and `bug` or `twin`.
+import { randomUUID } from "node:crypto";
+import { readdirSync, writeFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import kafkajs from "kafkajs";
+
+const kafka = new kafkajs.Kafka({ brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(",") });
+
+/** A call to a payment service, which ignores a repeated idempotency key. */
+async function charge(order, idempotencyKey = randomUUID()) {
+  await sleep(20);
+  writeFileSync(`charges/${order}.${idempotencyKey}`, "");
+}
+
+/** A consumer that runs until SIGTERM. */
+async function subscribe() {
+  const consumer = kafka.consumer({ groupId: "shop", maxWaitTimeInMs: 200 });
+  process.once("SIGTERM", () => consumer.disconnect().then(() => process.exit(0)));
+  await consumer.connect();
+  await consumer.subscribe({ topic: "orders", fromBeginning: true });
+  return consumer;
+}
+
+/** Assumes that each record is delivered once. */
+async function nonIdempotentHandler(bug) {
+  const consumer = await subscribe();
+  await consumer.run({
+    eachMessage: ({ message }) => (bug ? charge(message.value) : charge(message.value, message.key)),
+  });
+}
+
+/** Retries in the application, with a new trace id for each attempt. The twin lets an idempotent producer retry. */
+async function applicationResend(bug) {
+  const producer = kafka.producer(bug ? { retry: { retries: 0 } } : { idempotent: true, maxInFlightRequests: 1 });
+  async function send(order, attempts) {
+    const message = { key: order, value: order, headers: { "trace-id": randomUUID() } };
+    try {
+      await producer.send({ topic: "orders", messages: [message] });
+    } catch (error) {
+      if (attempts === 1) throw error;
+      await sleep(100);
+      await send(order, attempts - 1);
+    }
+  }
+  await producer.connect();
+  for (let i = 0; i < 10; i++) await send(`order-${i}`, bug ? 5 : 1);
+  await producer.disconnect();
+}
+
+/** Loads the charged orders only at its start. That survives a crash, but misses what another instance charges later. */
+async function deduplicationInMemory(bug) {
+  const charged = new Set(readdirSync("charges").map((name) => name.split(".")[0]));
+  const consumer = await subscribe();
+  await consumer.run({
+    partitionsConsumedConcurrently: 2,
+    autoCommitThreshold: 1,
+    async eachMessage({ message }) {
+      const order = String(message.value);
+      if (charged.has(order)) return;
+      await (bug ? charge(order) : charge(order, message.key));
+      charged.add(order);
+    },
+  });
+}
+
+/** Commits the offset of the processed record instead of the next, so every restart repeats a record. */
+async function commitOffByOne(bug) {
+  const consumer = await subscribe();
+  await consumer.run({
+    autoCommit: false,
+    async eachMessage({ topic, partition, message }) {
+      console.log(`shipped ${message.value}`);
+      const offset = bug ? message.offset : String(BigInt(message.offset) + 1n);
+      await consumer.commitOffsets([{ topic, partition, offset }]);
+    },
+  });
+}
+
+const APPLICATIONS = {
+  "non-idempotent-handler": nonIdempotentHandler,
+  "application-resend": applicationResend,
+  "deduplication-in-memory": deduplicationInMemory,
+  "commit-off-by-one": commitOffByOne,
+};
+await APPLICATIONS[process.argv[2]](process.argv[3] === "bug");

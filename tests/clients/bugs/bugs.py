@@ -1,0 +1,101 @@
+"""Applications with a common bug (see README.md). Arguments: the bug's name, and `bug` or `twin`."""
+
+import os
+import signal
+import sys
+import threading
+import time
+from collections import deque
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from pathlib import Path
+
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
+
+CLIENT = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
+
+
+def subscribe(settings):
+    consumer = Consumer({**CLIENT, "group.id": "shop", "auto.offset.reset": "earliest", **settings})
+    consumer.subscribe(["orders"])
+    return closing(consumer)
+
+
+def until_end(consumer):
+    """The records of a topic with one partition. Needs enable.partition.eof."""
+    while True:
+        message = consumer.poll()
+        if not message.error():
+            yield message
+        elif message.error().code() == KafkaError._PARTITION_EOF:
+            return
+        else:
+            raise KafkaException(message.error())
+
+
+def charge(message):
+    """An idempotent call to a payment service."""
+    time.sleep(0.05)
+    Path("charges", message.value().decode()).touch()
+
+
+def commit_before_processing(bug):
+    with subscribe({"enable.auto.commit": False, "enable.partition.eof": True}) as consumer:
+        for message in until_end(consumer):
+            if bug:
+                consumer.commit(message, asynchronous=False)
+                charge(message)
+            else:
+                charge(message)
+                consumer.commit(message, asynchronous=False)
+
+
+def background_workers(bug):
+    """A service that auto-commits records while they are still in its workers' queue. The interval is scaled down from 5 s."""
+    stopping = threading.Event()
+    signal.signal(signal.SIGTERM, lambda *_: stopping.set())
+    settings = {"auto.commit.interval.ms": 100, "enable.auto.offset.store": bug}
+    with subscribe(settings) as consumer, ThreadPoolExecutor(2) as workers:
+        pending = deque()
+        while not stopping.is_set():
+            message = consumer.poll(0.05)
+            if message is not None:
+                if message.error():
+                    raise KafkaException(message.error())
+                pending.append((message, workers.submit(charge, message)))
+            while pending and pending[0][1].done():
+                message, work = pending.popleft()
+                work.result()
+                if not bug:
+                    consumer.store_offsets(message)
+
+
+def ignored_send_error(bug):
+    """Assumes that flush() raises if a record was not delivered."""
+
+    def raise_error(error, _):
+        if error:
+            raise KafkaException(error)
+
+    producer = Producer({**CLIENT, "enable.idempotence": True})
+    for i in range(10):
+        producer.produce("orders", key=f"order-{i}", value=f"order-{i}", on_delivery=None if bug else raise_error)
+    producer.flush()
+
+
+def never_commits(bug):
+    """Turns auto-commit off, and assumes that close() still commits."""
+    with subscribe({"enable.auto.commit": False, "enable.partition.eof": True}) as consumer:
+        for message in until_end(consumer):
+            print("shipped", message.value().decode())
+            if not bug:
+                consumer.commit(message, asynchronous=False)
+
+
+APPLICATIONS = {
+    "commit-before-processing": commit_before_processing,
+    "background-workers": background_workers,
+    "ignored-send-error": ignored_send_error,
+    "never-commits": never_commits,
+}
+APPLICATIONS[sys.argv[1]](sys.argv[2] == "bug")

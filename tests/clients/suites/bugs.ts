@@ -1,0 +1,171 @@
+// Common application bugs, which `steplog sweep` must detect, and their corrected twins, which must pass.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
+import { npmSteplog } from "../../support/binary.mjs";
+import { temporaryDirectory } from "../../support/processes.mjs";
+import { compile, java } from "../harness/java.ts";
+import type { Command } from "../harness/program.ts";
+import type { Context } from "../harness/suite.ts";
+import { javaClientClassPath, pythonWith } from "../installed.mjs";
+
+const TIMEOUT_MS = 300_000;
+
+const source = (file: string) => join(import.meta.dirname, "../bugs", file);
+const python = (file: string): Command => [pythonWith("confluent-kafka"), "-u", source(file)];
+const PROGRAMS = {
+  java: () => java(compile("bugs", javaClientClassPath("4.3.0")), "Bugs"),
+  python: () => python("bugs.py"),
+  node: () => [process.execPath, source("bugs.mjs")],
+};
+
+/** What a run shows: the kind of its fault (`null` in the first run), and a harmful finding or the check's output. */
+type Evidence = { fault: string | null; finding: string } | { fault: string; checkOutput: RegExp };
+
+interface Case {
+  language: keyof typeof PROGRAMS;
+  /** The sweep's options, for both the bug and its twin. */
+  options: string;
+  /** Commands of bugs/orders.py. */
+  setup?: string;
+  check?: string;
+  /** `null` if steplog does not detect the bug. */
+  evidence: Evidence | null;
+}
+
+export const BUGS: Record<string, Case> = {
+  "acks-1": {
+    language: "java",
+    options: "--topic orders:1 --faults failover --runs 1",
+    evidence: { fault: "failover", finding: "lost" },
+  },
+  "read-uncommitted": {
+    language: "java",
+    options: "--topic orders:1 --runs 1",
+    setup: "seed-with-abort",
+    evidence: { fault: null, finding: "aborted-fetched" },
+  },
+  "slow-consumer": {
+    language: "java",
+    options: "--topic orders:1 --runs 1",
+    setup: "seed",
+    evidence: { fault: null, finding: "member-timed-out" },
+  },
+  "no-transaction": {
+    language: "java",
+    options: "--topic orders:1 --topic invoices:1 --faults crash --runs 2",
+    setup: "seed",
+    check: "invoiced-once",
+    evidence: { fault: "crash", checkOutput: /invoiced 2 times/ },
+  },
+  "commit-before-processing": {
+    language: "python",
+    options: "--topic orders:1 --faults crash --runs 2",
+    setup: "seed",
+    check: "charged-once",
+    evidence: { fault: "crash", checkOutput: /charged 0 times/ },
+  },
+  "background-workers": {
+    language: "python",
+    options: "--topic orders:1 --service --idle 1 --faults crash --runs 2",
+    setup: "seed",
+    check: "charged-once",
+    evidence: { fault: "crash", checkOutput: /charged 0 times/ },
+  },
+  "ignored-send-error": {
+    language: "python",
+    options: "--topic orders:1 --faults reject --runs 1",
+    evidence: { fault: "reject", finding: "rejected" },
+  },
+  "never-commits": {
+    language: "python",
+    options: "--topic orders:1 --runs 1",
+    setup: "seed",
+    evidence: { fault: null, finding: "never-commits" },
+  },
+  "non-idempotent-handler": {
+    language: "node",
+    options: "--topic orders:1 --service --idle 1 --faults crash --runs 2",
+    setup: "seed",
+    check: "charged-once",
+    evidence: { fault: "crash", checkOutput: /charged 2 times/ },
+  },
+  "application-resend": {
+    language: "node",
+    options: "--topic orders:1 --api Produce --runs 3",
+    evidence: { fault: "request", finding: "duplicate" },
+  },
+  "deduplication-in-memory": {
+    language: "node",
+    options: "--topic orders:2 --service --idle 1 --faults rebalance --runs 1",
+    setup: "seed-twice",
+    check: "charged-once",
+    evidence: { fault: "rebalance", checkOutput: /charged 2 times/ },
+  },
+  "commit-off-by-one": {
+    language: "node",
+    options: "--topic orders:1 --service --idle 1 --faults crash --runs 2",
+    setup: "seed",
+    evidence: null,
+  },
+};
+
+/** The fields of `--json` that this suite reads. */
+interface Run {
+  kind: string | null;
+  passed: boolean;
+  findings: { kind: string; severity: string }[];
+  checkOutput: string | null;
+}
+
+const harm = (run: Run) => run.findings.filter(({ severity }) => severity === "harm").map(({ kind }) => kind);
+const shellLine = (command: Command) => command.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(" ");
+
+/** Runs a sweep, which must be complete. */
+function sweep(name: string, { language, options, setup, check }: Case, variant: "bug" | "twin") {
+  const scripts = Object.entries({ setup, check }).flatMap(([option, script]) =>
+    script ? [`--${option}`, shellLine([...python("orders.py"), script])] : [],
+  );
+  const application = [...PROGRAMS[language](), name, variant];
+  const [file = "", ...args] = [...npmSteplog(), "sweep", "--json", ...options.split(" "), ...scripts];
+  const started = performance.now();
+  const { status, stdout, stderr, error } = spawnSync(file, [...args, "--", ...application], {
+    cwd: temporaryDirectory("bugs"),
+    encoding: "utf8",
+    timeout: TIMEOUT_MS,
+  });
+  console.log(`${name}, ${variant}: ${Math.round((performance.now() - started) / 1000)} s`);
+  const output = `the sweep exited with ${error ?? status}:\n${stderr}`;
+  assert(status === 0 || status === 1, output);
+  const { runs, incomplete } = JSON.parse(stdout) as { runs: Run[]; incomplete: string | null };
+  assert.equal(incomplete, null, output);
+  return { status, runs, output };
+}
+
+type Result = ReturnType<typeof sweep>;
+
+function assertPasses({ status, runs, output }: Result) {
+  assert.equal(status, 0, output);
+  assert.deepEqual(runs.flatMap(harm), [], `harmful findings, and ${output}`);
+}
+
+function assertDetected({ status, runs, output }: Result, evidence: Evidence) {
+  const hasEvidence = (run: Run) =>
+    "finding" in evidence ? harm(run).includes(evidence.finding) : evidence.checkOutput.test(run.checkOutput ?? "");
+  const run = runs.find((run) => run.kind === evidence.fault && hasEvidence(run));
+  assert(run, `no run has ${Object.values(evidence).map(String).join(" and ")}, and ${output}`);
+  // The first run's findings do not fail the sweep.
+  if (evidence.fault !== null) assert(status === 1 && !run.passed, output);
+}
+
+export async function bugs(context: Context) {
+  for (const [name, testCase] of Object.entries(BUGS).filter(([name]) => context.selects(name))) {
+    const { evidence } = testCase;
+    await context.check(name, "twin passes", async () => assertPasses(sweep(name, testCase, "twin")));
+    await context.check(name, evidence ? "bug is detected" : "bug is not detected", async () => {
+      const result = sweep(name, testCase, "bug");
+      if (evidence) assertDetected(result, evidence);
+      else assertPasses(result);
+    });
+  }
+}
