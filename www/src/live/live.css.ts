@@ -14,6 +14,14 @@ export const liveStyles = css`
     font-variant-numeric: tabular-nums;
     white-space: nowrap;
   }
+  .replaying {
+    inset-block: auto 64px;
+    animation: delayed 0.3s step-end;
+    font-variant-numeric: tabular-nums;
+  }
+  .replaying:empty {
+    display: none;
+  }
   .toolbar .fail {
     border-color: var(--_accent);
     color: var(--_accent);

@@ -148,6 +148,14 @@ class StepLive extends Viewer<RecordedRun> {
     return super.handle({ do: "open", details: { show: "record", record }, anchor }, run);
   }
 
+  /** A long replay takes many seconds, and nothing is rendered meanwhile. */
+  protected override showProgress(fraction: number | undefined): void {
+    super.showProgress(fraction);
+    const label = this.renderRoot.querySelector(".replaying");
+    const { report: replaying } = liveMessages[this.language].loading;
+    if (label) label.textContent = fraction === undefined ? "" : `${replaying} ${Math.floor(100 * fraction)}%`;
+  }
+
   protected override shownPart(run: RecordedRun): ShownPart {
     return this.#pictures.part(run);
   }
@@ -188,7 +196,8 @@ class StepLive extends Viewer<RecordedRun> {
     const picture = this.#pictures.flow(run, language);
     return {
       heading: heading(run, language),
-      bars: html`${toolbar(run, selected?.kind === "topic" ? selected.name : "", language)} ${banner(run, language)}`,
+      bars: html`${toolbar(run, selected?.kind === "topic" ? selected.name : "", language)} ${banner(run, language)}
+        <p class="engine-status replaying" aria-hidden="true"></p>`,
       pictureHeading: this.#pictures.heading(run, scene, language),
       picture,
       activity:
