@@ -1,13 +1,18 @@
-// Real clients on the npm package: throughput with and without a recording, and the live view's delay and memory.
+// Real clients on the npm package: throughput with and without a recording, the live view's delay and memory, and
+// the time that a report takes to replay.
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import puppeteer, { type Browser, type Page } from "puppeteer-core";
+import { pathToFileURL } from "node:url";
+import puppeteer, { type Browser, type ElementHandle, type Page } from "puppeteer-core";
 
 import { root } from "../../www/scripts/root.mjs";
+import type * as steplog from "../../www/src/cluster/node.ts";
 import { shop } from "../package/kafkajs.ts";
 import * as install from "../support/install.mjs";
 import { cpuMicros, residentBytes } from "../support/processes.mjs";
@@ -15,6 +20,7 @@ import type { Row } from "./table.ts";
 
 const RECORDS_PER_SECOND = 1000;
 const SEND_INTERVAL_MS = 20;
+const REPORT_REQUESTS = 50_000;
 const LOADS = [
   { name: "100 records a request", records: 200_000, batch: 100 },
   { name: "1 record a request", records: 5000, batch: 1 },
@@ -134,13 +140,17 @@ function startLoad(brokers: string): () => void {
   };
 }
 
+async function renderersOf(browser: Browser): Promise<number[]> {
+  const { processInfo } = await (await browser.target().createCDPSession()).send("SystemInfo.getProcessInfo");
+  return processInfo.filter(({ type }) => type === "renderer").map(({ id }) => id);
+}
+
 async function liveViewRows(browser: Browser, seconds: number): Promise<Row[]> {
   const { host, url, brokers } = await startHost(root, "lab --listen=0");
   const page = await browser.newPage();
   await page.goto(url);
   const idle = await delays(page, brokers, (sent) => sent === 20);
-  const { processInfo } = await (await browser.target().createCDPSession()).send("SystemInfo.getProcessInfo");
-  const renderers = processInfo.filter(({ type }) => type === "renderer").map(({ id }) => id);
+  const renderers = await renderersOf(browser);
   const peak = { host: 0, page: 0 };
   const [end, cpuBefore, stopLoad] = [Date.now() + seconds * 1000, cpuMicros(host.pid), startLoad(brokers)];
   const loaded = await delays(page, brokers, () => {
@@ -162,13 +172,57 @@ async function liveViewRows(browser: Browser, seconds: number): Promise<Row[]> {
   ];
 }
 
-export async function liveRows({ timeScale }: Options): Promise<Row[]> {
-  const browser = await puppeteer.launch({
+function launch(): Promise<Browser> {
+  return puppeteer.launch({
     executablePath: install.chromium(),
     args: ["--no-sandbox", "--disable-component-update"],
     defaultViewport: { width: 1366, height: 650 },
     // With network events, which Playwright cannot turn off, the page's process keeps a copy of every response.
     networkEnabled: false,
   });
+}
+
+export async function liveRows({ timeScale }: Options): Promise<Row[]> {
+  const browser = await launch();
   return liveViewRows(browser, 600 * timeScale).finally(() => browser.close());
+}
+
+/** Returns the CPU seconds that the cluster needed for the requests. */
+async function recordReport(file: string): Promise<number> {
+  const { createCluster } = (await import(pathToFileURL(join(root, "dist/node.js")).href)) as typeof steplog;
+  const cluster = await createCluster({ brokers: 3, topics: ["orders"], record: true });
+  const [brokers, before] = [await cluster.listen(), cpuMicros(process.pid)];
+  await produce(brokers.join(), REPORT_REQUESTS, 1);
+  const seconds = (cpuMicros(process.pid) - before) / 1e6;
+  await cluster.saveReport(file);
+  await cluster.close();
+  return seconds;
+}
+
+export async function reportRows(): Promise<Row[]> {
+  const [directory, browser] = [mkdtempSync(join(tmpdir(), "steplog-report-")), await launch()];
+  try {
+    const file = join(directory, "report.html");
+    const [recording, page] = [await recordReport(file), await browser.newPage()];
+    page.setDefaultTimeout(0);
+    await page.goto(pathToFileURL(file).href);
+    // Puppeteer's selectors do not notice changes in a shadow root.
+    const buttonToEnd = (state: string) =>
+      page.waitForFunction(
+        (selector) => document.querySelector("step-live")?.shadowRoot?.querySelector<HTMLElement>(selector),
+        { polling: 200 },
+        `.clock .skip${state}`,
+      ) as Promise<ElementHandle<HTMLElement>>;
+    await (await buttonToEnd("")).evaluate((button) => button.click());
+    await buttonToEnd('[aria-disabled="true"]');
+    const replay = Math.max(...(await renderersOf(browser)).map(cpuMicros)) / 1e6;
+    const name = `${REPORT_REQUESTS} requests`;
+    return [
+      { what: `${name}: CPU to serve and record them`, ours: recording, unit: "s" },
+      { what: `${name}: CPU to open their report and go to its end`, ours: replay, unit: "s", most: 10 },
+    ];
+  } finally {
+    await browser.close();
+    rmSync(directory, { recursive: true });
+  }
 }

@@ -14,6 +14,7 @@ const PARTS = [
   "package",
   "record",
   "live",
+  "report",
   "engine",
   "native",
   "cluster",
@@ -77,11 +78,11 @@ if (wants("package")) {
   const { packageRows } = await import("./cluster-start.ts");
   rows.push(...packageRows(options));
 }
-for (const part of ["record", "live"].filter(wants)) {
+for (const part of ["record", "live", "report"].filter(wants)) {
   buildSite();
   install.kcat();
-  const { liveRows, recordRows } = await import("./live.ts");
-  rows.push(...(await (part === "live" ? liveRows : recordRows)(options)));
+  const { liveRows, recordRows, reportRows } = await import("./live.ts");
+  rows.push(...(await { record: recordRows, live: liveRows, report: reportRows }[part](options)));
 }
 if (wants("engine")) {
   cargoBuild("--release", "--example", "engine-speed");
