@@ -50,7 +50,9 @@ export async function judge(sweep: Sweep, run: Run, known: Finding[]): Promise<V
   const problems = [
     check?.failure && `The check ${check.failure}.`,
     command.failure && `The command ${command.failure}.`,
-    ...findings.map(({ kind, severity, title, detail }) => `${kind}${severity === "advice" ? " (advice)" : ""}: ${title}. ${detail}`),
+    ...findings.map(
+      ({ kind, severity, title, detail }) => `${kind}${severity === "advice" ? " (advice)" : ""}: ${title}. ${detail}`,
+    ),
     incomplete,
   ].flatMap((problem) => problem || []);
   const heading = { fault: fault?.text ?? null, hit: run.isHit };
