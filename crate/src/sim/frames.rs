@@ -6,7 +6,7 @@ use super::frame_fault::{FrameAction, WriteId};
 use super::trace::{Cause, Event, EventKind, LostIn, LostWhy};
 use crate::disk::Slice;
 use crate::node::{Address, ConnId, EffectKind, EventId, Input, Instant, OpenedBy};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::ordered::BTreeMap;
 
 /// More than a client has in flight. Older requests without a response were sent with acks=0.
 const OPEN_REQUESTS_MAX: usize = 16;
@@ -135,18 +135,21 @@ impl Frames {
             *later -= 1;
             *later < OPEN_REQUESTS_MAX && self.wires.contains_key(&(conn.0 / 2))
         });
-        let mut kept: BTreeSet<usize> = self.open_requests.values().copied().collect();
-        for frame in &self.frames {
-            if frame.outcome == Outcome::Pending || frame.write.event.ordinal >= recent {
-                let related = [Some(frame.write), frame.copy_of, frame.header.and_then(|header| header.answers)];
-                kept.extend(related.into_iter().filter_map(|write| self.index_of(write?)));
+        let is_current = |frame: &Frame| frame.outcome == Outcome::Pending || frame.write.event.ordinal >= recent;
+        // Parallel to `frames`.
+        let mut kept: Vec<bool> = self.frames.iter().map(is_current).collect();
+        let current = self.frames.iter().filter(|frame| is_current(frame));
+        let related = current.flat_map(|frame| [frame.copy_of, frame.header.and_then(|header| header.answers)]);
+        for number in related.filter_map(|write| self.index_of(write?)).chain(self.open_requests.values().copied()) {
+            if let Ok(index) = self.numbers.binary_search(&number) {
+                kept[index] = true;
             }
         }
-        let mut numbers = self.numbers.iter();
-        self.frames.retain(|_| numbers.next().is_some_and(|number| kept.contains(number)));
-        self.numbers.retain(|number| kept.contains(number));
-        self.by_write.retain(|_, number| kept.contains(number));
-        self.copies.retain(|original, _| kept.contains(original));
+        let (mut of_frames, mut of_numbers) = (kept.iter(), kept.iter());
+        self.frames.retain(|_| of_frames.next() == Some(&true));
+        self.numbers.retain(|_| of_numbers.next() == Some(&true));
+        self.by_write.retain(|_, number| self.numbers.binary_search(number).is_ok());
+        self.copies.retain(|original, _| self.numbers.binary_search(original).is_ok());
     }
 
     /// The number of a write's frame.

@@ -284,7 +284,7 @@ impl History {
             client.batches.retain(|_, batch| batch.sends.iter().any(is_open));
         }
         for terminal in self.terminals.values_mut() {
-            terminal.batches.retain(|_, batch| batch.sends.iter().any(is_open));
+            terminal.batches.retain(|_, (batch, _)| batch.sends.iter().any(is_open));
         }
         self.sends.requests = requests;
         for partition in self.partitions.values_mut() {

@@ -5,7 +5,6 @@ use super::{History, SendState, Sender};
 use crate::node::{CallId, EffectKind, Input, Note, Observation, ProducerRecord};
 use crate::ordered::BTreeMap;
 use crate::sim::{Cause, Event, EventKind, ProcessId, WriteId};
-use crate::sorting::SharedSort;
 use crate::view::story::sent_bytes;
 use crate::wire::RequestFrame;
 use crate::wire::frame::without_prefix;
@@ -17,7 +16,8 @@ pub(super) struct TerminalHistory {
     received: usize,
     sends: BTreeMap<CallId, usize>,
     last_call: Option<CallId>,
-    pub(super) batches: BTreeMap<u64, ProducerBatch>,
+    /// Each with the calls of its sends.
+    pub(super) batches: BTreeMap<u64, (ProducerBatch, Vec<CallId>)>,
 }
 
 impl History {
@@ -35,10 +35,12 @@ impl History {
             let EffectKind::Note(note) = &effect.kind else { continue };
             match note {
                 Note::BatchCreated { batch, partition } => {
-                    terminal.batches.insert(*batch, ProducerBatch { partition: partition.clone(), sends: Vec::new() });
+                    let empty = ProducerBatch { partition: partition.clone(), sends: Vec::new() };
+                    terminal.batches.insert(*batch, (empty, Vec::new()));
                 }
                 Note::RecordBatched { call, batch } => {
-                    let Some(batch) = terminal.batches.get_mut(batch) else { continue };
+                    let Some((batch, calls)) = terminal.batches.get_mut(batch) else { continue };
+                    calls.push(*call);
                     let record = ProducerRecord { topic: batch.partition.topic.clone(), ..ProducerRecord::default() };
                     let id = *terminal.sends.entry(*call).or_insert_with(|| {
                         // A real producer may retry a send that seemed complete.
@@ -56,22 +58,21 @@ impl History {
                     let request = WriteId { ordinal: event.id.ordinal, effect: index + 1 };
                     let acks_all = requested_acks(event, request.effect) == Some(-1);
                     let batches: Vec<_> =
-                        batches.iter().filter_map(|batch| terminal.batches.get(batch)).cloned().collect();
+                        batches.iter().filter_map(|batch| Some(terminal.batches.get(batch)?.0.clone())).collect();
                     batches.iter().for_each(|batch| self.sends.update(&batch.sends, |send| send.acks_all = acks_all));
                     self.sends.enter_network(request, batches);
                 }
                 Note::BatchCompleted { batch, .. }
                 | Note::BatchFailed { batch, .. }
                 | Note::BatchExpired { batch, .. } => {
-                    let Some(ProducerBatch { mut sends, .. }) = terminal.batches.remove(batch) else { continue };
+                    let Some((ProducerBatch { sends, .. }, calls)) = terminal.batches.remove(batch) else { continue };
                     let is_ok = matches!(note, Note::BatchCompleted { .. });
                     self.sends
                         .set_pending_state(&sends, if is_ok { SendState::Acknowledged } else { SendState::Failed });
-                    sends.shared_sort();
-                    terminal.sends.retain(|_, id| sends.binary_search(id).is_err());
+                    calls.iter().for_each(|call| _ = terminal.sends.remove(call));
                 }
                 Note::Observed(Observation::Batch { client, batch, partition, records, .. }) => {
-                    let ids = terminal.batches.get(batch).map_or(&[][..], |batch| &batch.sends);
+                    let ids = terminal.batches.get(batch).map_or(&[][..], |(batch, _)| &batch.sends);
                     for (id, record) in ids.iter().zip(records) {
                         self.sends.observe(*id, process, *client, record);
                     }
