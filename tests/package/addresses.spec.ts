@@ -7,7 +7,7 @@ import { steplog as nativeBinary } from "../support/binary.mjs";
 import { isLinux } from "../support/platform.mjs";
 import { expect, responseTo, test } from "./fixtures.ts";
 import { sendOrders } from "./kafkajs.ts";
-import { bin, installed, newDirectory, start } from "./project.ts";
+import { bin, installed, newDirectory, start, steplog } from "./project.ts";
 
 const BOUND = "127.0.0.2";
 const BROKERS = 3;
@@ -22,6 +22,9 @@ const SERVERS: Record<string, [program: string, ...args: string[]]> = {
 };
 
 const portOf = (server: Server): number => (server.address() as AddressInfo).port;
+
+/** Below the ports that the system hands out, and different for each test and each run of the suite. */
+const firstPort = (test: number): number => 24_000 + (process.ppid % 160) * 50 + test * 10;
 
 /** Forwards free ports of 127.0.0.1 to consecutive ones of BOUND. */
 async function startProxy(firstTarget: number) {
@@ -42,8 +45,7 @@ async function startProxy(firstTarget: number) {
 Object.entries(SERVERS).forEach(([name, [program, ...args]], index) => {
   test(`${name} serves a client through a proxy with other ports`, async () => {
     test.skip(!isLinux, `Only Linux is known to have ${BOUND}`);
-    // Below the ports that the system hands out, and different for each test and each run of the suite.
-    const first = 24_000 + (process.ppid % 200) * 40 + index * 10;
+    const first = firstPort(index);
     const proxy = await startProxy(first);
     const options = [`--bind=${BOUND}`, `--advertise=127.0.0.1:${proxy.ports.join()}`, "--topic=orders:1"];
     const server = start(newDirectory(), program, ...args, String(first), ...options);
@@ -62,6 +64,18 @@ Object.entries(SERVERS).forEach(([name, [program, ...args]], index) => {
       proxy.close();
     }
   });
+});
+
+test("every run of a sweep serves its command through a proxy", async () => {
+  test.skip(!isLinux, `Only Linux is known to have ${BOUND}`);
+  const first = firstPort(Object.keys(SERVERS).length);
+  const proxy = await startProxy(first);
+  const addresses = [`--port=${first}`, `--bind=${BOUND}`, `--advertise=127.0.0.1:${proxy.ports.join()}`];
+  const options = [`--brokers=${BROKERS}`, "--topic=orders:1", "--runs=1", ...addresses];
+  const command = [process.execPath, join(import.meta.dirname, "sweep-producer.mjs")];
+  const { stdout } = await steplog(newDirectory(), "sweep", ...options, "--", ...command).finally(proxy.close);
+  expect(stdout).toMatch(/^cut-after api=Produce\n {2}duplicate: /);
+  expect(proxy.forwarded).toContain("orders");
 });
 
 for (const [build, program, ...args] of [

@@ -8,7 +8,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import kafkajs from "kafkajs";
 import { type ClusterOptions, createCluster } from "steplog";
-import { clientAddresses } from "../../www/src/cluster/addresses.ts";
 import { isLinux, loopbackHosts } from "../support/platform.mjs";
 
 const run = promisify(execFile);
@@ -105,15 +104,12 @@ test("brokers bind only the given address, also after a restart, and advertise i
   assert.deepEqual(described.brokers, [{ nodeId: 1, host: "127.0.0.2", port }]);
 });
 
-test("one advertised port is the first of consecutive ones, and a wildcard is never advertised", () => {
-  assert.deepEqual(clientAddresses({ port: 9092, bind: "0.0.0.0", advertise: "[::1]:19092" }, 2), {
-    firstPort: 9092,
-    bind: "0.0.0.0",
-    advertisedHost: "::1",
-    advertisedPorts: [19092, 19093],
-  });
-  for (const bind of ["0.0.0.0", "::"]) assert.throws(() => clientAddresses({ bind }, 1), /needs advertise/);
-  assert.throws(() => clientAddresses({ advertise: "0.0.0.0" }, 1), /by which clients reach/);
+test("the advertised host replaces the bound one, and a wildcard is never advertised", async (t) => {
+  const cluster = await createCluster();
+  t.after(() => cluster.close());
+  for (const bind of ["0.0.0.0", "::"]) await assert.rejects(cluster.listen({ bind }), /needs advertise/);
+  await assert.rejects(cluster.listen({ advertise: "0.0.0.0" }), /by which clients reach/);
+  assert.match((await cluster.listen({ advertise: "[::1]" })).join(), /^\[::1\]:\d+$/);
 });
 
 test("kafkajs reads earlier records in a group, and commits a compressed transaction after a failover", async (t) => {

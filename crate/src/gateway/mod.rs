@@ -1,11 +1,13 @@
 //! What a host program gives a simulated cluster, and the journal from which a page replays it.
 
+mod addresses;
 mod journal;
 mod process;
 pub(crate) mod real_client;
 
 use serde::{Deserialize, Serialize};
 
+pub(crate) use self::addresses::{AddressOptions, ClientAddresses};
 pub(crate) use self::journal::{Cursor, Entry, EntryKind, Journal, SharedJournal};
 pub(crate) use self::process::{GATEWAY_LISTENER, Gateway, GatewayInput, UNREAD_BYTES_MAX, gateway_address};
 pub use self::process::{SocketEvent, SocketId};

@@ -12,7 +12,9 @@ use crate::disk::wasm_memory;
 use crate::embedded::{BrokerStatus, Cluster, Setup, SocketInput};
 use crate::experiment::{BadConfig, ClientKind, NodeCommand};
 use crate::findings::Finding;
+use crate::gateway::{AddressOptions, ClientAddresses};
 use crate::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
+use crate::message::Message;
 use crate::metadata::MetadataImage;
 use crate::node::{Address, CallId, Duration, Instant};
 use crate::ordered::BTreeMap;
@@ -238,9 +240,14 @@ impl EmbeddedCluster {
         to_ms(self.0.session_timeout().0)
     }
 
-    /// `ports` is ordered by broker id.
-    pub fn advertise(&mut self, host: &str, ports: &[u16]) {
-        self.0.advertise((1..).zip(ports.iter().map(|port| Address { host: host.to_owned(), port: *port })).collect());
+    /// Returns the advertised addresses. They and the bound `ports` are ordered by broker id.
+    pub fn advertise(&mut self, options: Ts<AddressOptions>, ports: &[u16]) -> Result<Vec<String>> {
+        let clients = check_addresses(options, ports.len() as u16, ["port", "bind", "advertise"])?;
+        let bound = (1..).zip(ports).map(|(id, port)| (id, Address { host: clients.bound_host(), port: *port }));
+        let addresses: BTreeMap<_, _> = bound.map(|(id, address)| (id, clients.advertised(id, address))).collect();
+        let texts = addresses.values().map(ToString::to_string).collect();
+        self.0.advertise(addresses);
+        Ok(texts)
     }
 
     #[wasm_bindgen(js_name = limitSockets)]
@@ -267,4 +274,20 @@ impl EmbeddedCluster {
     pub fn close_socket(&mut self, socket: f64) {
         self.0.socket_input(socket as u64, SocketInput::Close);
     }
+}
+
+fn check_addresses(options: Ts<AddressOptions>, brokers: u16, names: [&str; 3]) -> Result<ClientAddresses> {
+    Ok(options.to_rust()?.check(brokers, names).map_err(|why| Message::verbatim(&why))?)
+}
+
+/// Checks the options, and returns the IP address to bind. Errors have the last three arguments as the options' names.
+#[wasm_bindgen(js_name = boundHost)]
+pub fn bound_host(
+    options: Ts<AddressOptions>,
+    brokers: u16,
+    port: &str,
+    bind: &str,
+    advertise: &str,
+) -> Result<String> {
+    Ok(check_addresses(options, brokers, [port, bind, advertise])?.bound_host())
 }

@@ -101,7 +101,7 @@ async function startBrokers(
   values: { topic?: string[]; set?: string[]; bind?: string; advertise?: string },
 ): Promise<Live> {
   const options = { ...clusterOptions(values), brokers: LIVE_BROKERS };
-  const addresses = listenOptions({ ...values, port: listen }, LIVE_BROKERS, "--listen");
+  const addresses = await listenOptions({ ...values, port: listen }, LIVE_BROKERS, "--listen");
   const advice = "Choose another port with --listen PORT, or free ones with --listen 0.";
   return liveView(await listeningCluster(options, { ...addresses, advice, live: true }));
 }

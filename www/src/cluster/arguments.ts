@@ -3,7 +3,7 @@
 export const INT32_MAX = 2 ** 31 - 1;
 /** The last instant that a `Date` can hold. */
 export const TIME_MAX = 8.64e15;
-export const PORT_MAX = 65_535;
+const PORT_MAX = 65_535;
 
 function describe(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);

@@ -6,7 +6,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from "node:n
 import { PassThrough } from "node:stream";
 
 import type { ClusterEvent, EmbeddedCluster } from "../engine/cluster.js";
-import { type ClientAddresses, clientAddresses, hostAndPort } from "./addresses.js";
+import { type ClientAddresses, clientAddresses } from "./addresses.js";
 import { INT32_MAX } from "./arguments.js";
 import type { Listeners } from "./cluster.js";
 import type { EventLoop } from "./event-loop.js";
@@ -76,35 +76,29 @@ function closePort(port: Port): void {
 }
 
 class TcpListeners implements Listeners {
+  addresses: string[] = [];
   readonly #loop: EventLoop;
-  readonly #addresses: ClientAddresses;
+  readonly #clients: ClientAddresses;
   /** By broker id. */
   readonly #ports = new Map<number, Port>();
   readonly #connections = new Map<number, Connection>();
   #nextConnection = 0;
   #isServing = false;
 
-  constructor(loop: EventLoop, addresses: ClientAddresses) {
+  constructor(loop: EventLoop, clients: ClientAddresses) {
     this.#loop = loop;
-    this.#addresses = addresses;
-  }
-
-  get addresses(): string[] {
-    return this.#advertisedPorts.map((port) => hostAndPort(this.#addresses.advertisedHost, port));
-  }
-
-  get #advertisedPorts(): number[] {
-    return this.#addresses.advertisedPorts ?? [...this.#ports.values()].map(({ number }) => number);
+    this.#clients = clients;
   }
 
   async start(): Promise<void> {
-    const { firstPort, advertisedHost } = this.#addresses;
+    const { options } = this.#clients;
     for (const { id } of this.#loop.engine.brokers()) {
-      const port = { number: firstPort === 0 ? 0 : firstPort + id - 1 };
+      const port = { number: options.port === 0 ? 0 : options.port + id - 1 };
       this.#ports.set(id, port);
       await this.#bind(id, port);
     }
-    this.#loop.engine.advertise(advertisedHost, Uint16Array.from(this.#advertisedPorts));
+    const ports = Uint16Array.from(this.#ports.values(), ({ number }) => number);
+    this.addresses = this.#loop.engine.advertise(options, ports);
     this.#loop.engine.limitSockets(socketsMax());
     this.#loop.onEvent((event) => this.#handle(event));
     this.#loop.onClose = (failure) => {
@@ -128,13 +122,13 @@ class TcpListeners implements Listeners {
   }
 
   async #bind(broker: number, port: Port): Promise<void> {
-    const { bind } = this.#addresses;
+    const { boundHost } = this.#clients;
     const server = createServer({ noDelay: true }, (socket) => this.#accept(broker, socket));
     port.server = server;
     // Node emits only "close" for a server that is closed before it listens.
     const closed = new Promise((resolve) => server.once("close", resolve));
     try {
-      await Promise.race([once(server.listen(port.number, bind), "listening"), closed]);
+      await Promise.race([once(server.listen(port.number, boundHost), "listening"), closed]);
     } catch (cause) {
       port.server = undefined;
       const { message, code } = cause as NodeJS.ErrnoException;
@@ -144,7 +138,7 @@ class TcpListeners implements Listeners {
     server.on("error", () => {});
     if (!server.listening) return;
     port.number ||= (server.address() as AddressInfo).port;
-    if (![LOOPBACK, "0.0.0.0"].includes(bind)) return;
+    if (![LOOPBACK, "0.0.0.0"].includes(boundHost)) return;
     port.ipv6 = listenOnIpv6Too(server);
     await port.ipv6.settled;
   }

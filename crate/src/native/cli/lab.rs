@@ -5,9 +5,9 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use super::{Outcome, print, topics};
+use crate::gateway::AddressOptions;
 use crate::native::lab::LabServer;
 use crate::native::lab::live::{BROKERS, Host, start_cluster};
-use crate::native::nodes::AddressOptions;
 use crate::native::os::StopSignals;
 use crate::native::server_settings::split_argument;
 use crate::node::NewTopic;

@@ -3,7 +3,6 @@
 //! [`NodeProcess`] starts, signals and awaits a node. [`Ports`] and [`TemporaryDirectory`] provide its resources.
 //! `topology`, `leadership` and `wait` also serve the nodes that `testing` runs on threads.
 
-mod client_addresses;
 mod directory;
 pub mod leadership;
 mod ports;
@@ -11,7 +10,6 @@ mod process;
 pub mod topology;
 pub mod wait;
 
-pub use client_addresses::{AddressOptions, ClientAddresses};
 pub use directory::TemporaryDirectory;
 pub use ports::{HOST, Ports, choose_port};
 pub use process::{NodeProcess, ProcessEvent};

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use super::ClientAddresses;
 use crate::experiment::Role;
+use crate::gateway::ClientAddresses;
 use crate::native::listener::BoundPort;
 use crate::native::shell::Routes;
 use crate::node::Address;

@@ -8,8 +8,9 @@ use super::Outcome;
 use crate::broker::ServerConfig;
 use crate::config::properties;
 use crate::experiment::Role;
+use crate::gateway::ClientAddresses;
+use crate::native::nodes::Ports;
 use crate::native::nodes::topology::{MANAGED_KEYS, Roles, keys, listeners, with_role};
-use crate::native::nodes::{ClientAddresses, Ports};
 use crate::native::server_settings::{Sources, UnknownKey};
 
 /// A port for every listener.

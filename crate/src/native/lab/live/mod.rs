@@ -17,8 +17,9 @@ use tokio::task::JoinHandle;
 
 use crate::embedded::{BrokerState, BrokerStatus, Cluster, Event, SocketEvent, SocketId, SocketInput};
 use crate::experiment::Role;
+use crate::gateway::ClientAddresses;
 use crate::native::listener::Listener;
-use crate::native::nodes::{ClientAddresses, Ports};
+use crate::native::nodes::Ports;
 use crate::native::server_settings::sockets_max;
 use crate::native::shell::Clock;
 use crate::node::{Address, Duration, Instant};

@@ -1,12 +1,11 @@
 //! Where the brokers of a local cluster accept clients, and which addresses they advertise.
-//!
-//! www/src/cluster/addresses.ts has the same rules; tests/package/transcript.txt tests both.
 
-use std::collections::BTreeSet;
-use std::net::{IpAddr, Ipv6Addr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
-use super::HOST;
+use serde::Deserialize;
+
 use crate::node::Address;
+use crate::ordered::BTreeSet;
 
 /// The default is free ports on loopback, advertised as they are.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -20,7 +19,8 @@ pub struct ClientAddresses {
 }
 
 /// What the user gave.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub struct AddressOptions {
     pub port: Option<u16>,
     pub bind: Option<String>,
@@ -73,12 +73,13 @@ impl ClientAddresses {
     }
 
     /// Whether a bound or an advertised address was given.
+    #[cfg(not(target_arch = "wasm32"))]
     pub fn is_custom(&self) -> bool {
         self.bind.is_some() || self.advertised_host.is_some()
     }
 
     pub fn bound_host(&self) -> String {
-        self.bind.map_or_else(|| HOST.to_owned(), |ip| ip.to_string())
+        self.bind.unwrap_or(Ipv4Addr::LOCALHOST.into()).to_string()
     }
 
     /// The address that clients get for a broker. Broker ids start at 1.
