@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 
 import { loadEngine } from "../../www/src/bin/experiment.ts";
 import { planFaults } from "../../www/src/bin/sweep/plan.ts";
@@ -32,7 +33,7 @@ const failures = (json: string): unknown[] =>
     passed ? [] : [[fault, checkOutput]],
   );
 
-test("a crash after a commit convicts a consumer that commits first", async () => {
+test("a crash after a commit convicts a consumer that commits first, and its report says so", async ({ page }) => {
   const options = ["--faults", "crash", "--runs", "2", "--json", "--junit", "out/junit.xml"];
   const { status, stdout, stderr, directory } = await sweepBilling(options, "commit-first");
   expect(failures(stdout)).toEqual([["crash-after api=OffsetCommit", "order-1 was billed 0 times <&>"]]);
@@ -44,6 +45,13 @@ test("a crash after a commit convicts a consumer that commits first", async () =
   const xml = readFileSync(join(directory, "out/junit.xml"), "utf8");
   expect(xml).toContain('tests="3" failures="1" errors="0" skipped="0"');
   expect(xml).toMatch(/name="crash-after api=OffsetCommit"[^>]*><failure [^<]*0 times &lt;&amp;&gt;/);
+
+  const report = pathToFileURL(join(directory, "steplog-sweep/crash-after-offsetcommit.html")).href;
+  await page.goto(report);
+  await expect(page.locator(".run-note")).toContainText(/crash-after api=OffsetCommit.*killed.*billed 0 times <&>/s);
+  // A finding can link to a lesson in Java.
+  await page.goto(`${report}?experiment=at-least-once`);
+  await expect(page.locator("step-lab .narration")).toBeVisible();
 });
 
 test("a crash before a commit convicts a service that is not idempotent, and --only makes just that run", async () => {

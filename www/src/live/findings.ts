@@ -8,10 +8,15 @@ import { raises } from "../lab/commands.js";
 import { describeFinding, inReadingOrder, noFindings, severityLabel } from "../messages/findings.js";
 import type { Language } from "../messages/language.js";
 import { liveMessages } from "../messages/live.js";
+import type { RunNote } from "../report/summary.js";
 import { experimentUrl } from "../site/location.js";
 import type { RecordedRun } from "./recorded-run.js";
 
-export function findingsPanel({ recording: { findings }, state }: RecordedRun, language: Language): TemplateResult {
+export function findingsPanel(
+  { recording: { findings }, state }: RecordedRun,
+  note: RunNote | undefined,
+  language: Language,
+): TemplateResult {
   const text = liveMessages[language].findings;
   const row = (finding: Finding): TemplateResult => {
     const { kind, us } = finding;
@@ -25,6 +30,15 @@ export function findingsPanel({ recording: { findings }, state }: RecordedRun, l
     </li>`;
   };
   return html`<div class="entries findings" tabindex="0">
+    ${
+      note
+        ? html`<div class="run-note caution" lang="en">
+            <b>${note.title}</b>
+            <p>${note.text}</p>
+            ${note.output ? html`<pre>${note.output}</pre>` : nothing}
+          </div>`
+        : nothing
+    }
     ${
       findings.length > 0
         ? html`<ol>

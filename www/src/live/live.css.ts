@@ -133,6 +133,16 @@ export const liveStyles = css`
     border-color: var(--_accent);
     background: var(--_accent-fill);
   }
+  .run-note {
+    margin-bottom: 8px;
+    padding: 6px 10px 8px;
+    border-radius: 8px;
+  }
+  .run-note pre {
+    margin: 6px 0 0;
+    font: 12px var(--_mono);
+    white-space: pre-wrap;
+  }
   .finding button {
     display: flex;
     justify-content: space-between;

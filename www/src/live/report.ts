@@ -7,11 +7,17 @@ import { fetchSiteFile, siteUrl } from "../engine/assets.js";
 import type { Language } from "../messages/language.js";
 import type { LiveMessages } from "../messages/live.js";
 import { requests } from "../playground/commands.js";
+import type { RunNote } from "../report/summary.js";
 import { reportHtml } from "../report/write.js";
 import type { RecordedRun } from "./recorded-run.js";
 
 export async function inlinedRecording(): Promise<Uint8Array> {
   return new Uint8Array(await (await fetchSiteFile("recording.bin")).arrayBuffer());
+}
+
+export function inlinedNote(): RunNote | undefined {
+  const json = document.body.dataset["report"];
+  return json ? (JSON.parse(json) as RunNote) : undefined;
 }
 
 const siteFiles = new Map<string, Uint8Array>();

@@ -31,7 +31,7 @@ import { liveStyles } from "./live.css.js";
 import { Pictures } from "./pictures.js";
 import { realClientBody, realClientMenu } from "./real-client.js";
 import { RecordedRun } from "./recorded-run.js";
-import { inlinedRecording, prepareReport, reportMenu, saveReport } from "./report.js";
+import { inlinedNote, inlinedRecording, prepareReport, reportMenu, saveReport } from "./report.js";
 
 type Source = "live" | "report";
 
@@ -58,6 +58,7 @@ class StepLive extends Viewer<RecordedRun> {
   @state() protected override run: RecordedRun | undefined;
   @state() private failure = "";
   @state() private isSaving = false;
+  readonly #note = inlinedNote();
   readonly #pictures = new Pictures();
   /** It keeps its search while another tab is open. */
   readonly #records = new StepRecords();
@@ -132,7 +133,7 @@ class StepLive extends Viewer<RecordedRun> {
     this.drawer.closeGap();
     this.requestUpdate();
     if (this.#hasChosenPanel) return;
-    const opensOnFindings = this.source === "report" && run.recording.findings.length > 0;
+    const opensOnFindings = this.source === "report" && (run.recording.findings.length > 0 || this.#note);
     if (picture !== "flow") this.panel = "sequence";
     else this.panel = opensOnFindings ? "findings" : "records";
   }
@@ -232,7 +233,7 @@ class StepLive extends Viewer<RecordedRun> {
         ...((hasActions || faultRows.length > 0) && { history }),
       },
       own: {
-        findings: () => findingsPanel(run, language),
+        findings: () => findingsPanel(run, this.#note, language),
         faults: () => faultsPanel(run, text),
         records: () => {
           const [{ session, state, playing }, { topics }] = [run, this.shownPart(run)];

@@ -7,7 +7,14 @@ import { describeFinding, findingsHeading, inReadingOrder, noFindings, severityL
 import type { Language } from "../messages/language.js";
 import { liveMessages } from "../messages/live.js";
 
-export function summaryHtml(title: string, findings: Finding[], language: Language): string {
+/** What a sweep knows about a run, and its recording does not show. */
+export interface RunNote {
+  title: string;
+  text: string;
+  output: string;
+}
+
+export function summaryHtml(title: string, findings: Finding[], note: RunNote | undefined, language: Language): string {
   const text = liveMessages[language];
   const items = inReadingOrder(findings).map((finding) => {
     const { title, detail } = describeFinding(finding, language);
@@ -15,6 +22,7 @@ export function summaryHtml(title: string, findings: Finding[], language: Langua
   });
   return `<main id="summary">
 <h1>${title}</h1>
+${note ? `<h2>${escape(note.title)}</h2><p>${escape(note.text)}</p><pre>${escape(note.output)}</pre>` : ""}
 <h2>${findingsHeading(findings, language)}</h2>
 ${items.length > 0 ? `<ol>${items.join("\n")}</ol>` : `<p>${noFindings[language]}</p>`}
 <p>${text.report.needsScripts}</p>

@@ -1,26 +1,29 @@
 // A report: a recording, the engine that replays it, and the lessons that its findings link to, in one HTML file.
 
 import type { Finding } from "../engine/index.js";
+import { escapeAttribute } from "../escape-html.js";
 import type { Language } from "../messages/language.js";
 import { type ReadSiteFile, embedPage, singleFile } from "./single-file.js";
-import { summaryHtml } from "./summary.js";
+import { type RunNote, summaryHtml } from "./summary.js";
 
 const TITLES = { en: "steplog report", zh: "steplog 报告" };
-/** A report has no search and no Java, and no share link of an earlier release points to it. */
-const UNUSED = /^(links-v1\/|java\/|experiments\/search-\w+\.json$)/;
+/** A report has no search, and no share link of an earlier release points to it. */
+const UNUSED = /^(links-v1\/|experiments\/search-\w+\.json$)/;
 
 export interface Recording {
   bytes: Iterable<Uint8Array>;
   findings: Finding[];
+  note?: RunNote;
 }
 
 export async function reportHtml(
   readSiteFile: ReadSiteFile,
-  { bytes, findings }: Recording,
+  { bytes, findings, note }: Recording,
   language: Language,
 ): Promise<Blob> {
-  const summary = summaryHtml(TITLES[language], findings, language);
-  const page = await embedPage(readSiteFile, language, TITLES[language], `<body data-report>${summary}`);
+  const summary = summaryHtml(TITLES[language], findings, note, language);
+  const body = `<body data-report="${note ? escapeAttribute(JSON.stringify(note)) : ""}">`;
+  const page = await embedPage(readSiteFile, language, TITLES[language], body + summary);
   return singleFile(readSiteFile, page, {
     includes: (path) => !UNUSED.test(path),
     extra: { "recording.bin": bytes },

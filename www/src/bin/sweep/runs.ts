@@ -3,12 +3,21 @@
 import type { Finding } from "../../cluster/types.js";
 import { noFindings } from "../../messages/findings.js";
 import { UsageError, didYouMean } from "../command.js";
-import type { Fault } from "./fault.js";
+import type { Fault, Kind } from "./fault.js";
 import { planFaults, writes } from "./plan.js";
 import { type Run, tailOf, withRun } from "./run.js";
 import type { Sweep } from "./settings.js";
 import { type Verdict, describe, headingOf, judge } from "./verdict.js";
 
+const OTHER_KINDS = "Only requests failed. To kill the command too, pass --faults request,crash.";
+/** The requests at which each kind of fault happens. */
+const APPLIES_TO: Record<Kind, string> = {
+  request: "a request",
+  crash: "a write or a fetch",
+  reject: "a Produce or an OffsetCommit",
+  rebalance: "a member of a group",
+  failover: "a Produce",
+};
 const OWN_CHECK = "To catch lost or repeated work, pass --check with a command that fails if the result is wrong.";
 
 /** The output of `--json`. */
@@ -73,6 +82,8 @@ export async function runSweep(sweep: Sweep, print: Print): Promise<Summary> {
   if (harm > 0) print(`The run without a fault has ${counted(harm, "finding")} of harm, which no fault is blamed for.`);
   const summary = finish(gapIn(tried, sweep), leftOut);
   if (summary.passed && sweep.check === undefined && known.length === 0) print(`${noFindings.en}\n${OWN_CHECK}`);
+  if (summary.passed && sweep.check !== undefined && !sweep.only && sweep.kinds.join() === "request")
+    print(OTHER_KINDS);
   return summary;
 }
 
@@ -105,7 +116,7 @@ function plan({ kinds, apis, runsMax }: Sweep, requests: Map<string, number>, pr
     `Trying ${Math.min(all.length, runsMax)} of ${counted(all.length, "fault")} on ${counted(count, "request")}`,
   );
   for (const kind of kinds.filter((kind) => all.every((fault) => fault.kind !== kind)))
-    print(`\`${kind}\` applies to none of the command's requests, and is not tried.`);
+    print(`\`${kind}\` applies to none of the command's requests, and is not tried. It needs ${APPLIES_TO[kind]}.`);
   return all;
 }
 

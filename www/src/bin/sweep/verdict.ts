@@ -4,8 +4,11 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 
+import { copyRecording } from "../../cluster/recording.js";
 import type { Finding } from "../../cluster/types.js";
 import { messageOf } from "../../error-message.js";
+import { saveReport } from "../../report/save.js";
+import type { RunNote } from "../../report/summary.js";
 import { UsageError } from "../command.js";
 import type { Kind } from "./fault.js";
 import { type Run, tailOf } from "./run.js";
@@ -18,6 +21,18 @@ const EXPECTED: Record<Kind, Finding["kind"][]> = {
   reject: ["open-transaction"],
   rebalance: ["member-timed-out", "fetched-again", "producer-fenced"],
   failover: ["member-timed-out", "fetched-again"],
+};
+
+/** What a report's reader must know beside its recording. */
+const CAUSED: Record<Kind, string> = {
+  request: "The sweep injected this fault.",
+  reject: "The sweep made the broker refuse this request.",
+  crash:
+    "The sweep killed the command at this request, which Faults lists as a cut. It moved the clock ahead until the groups had removed the dead members, and started the command again.",
+  rebalance:
+    "At this request, which Faults lists as a hold, the sweep paused the command and started a second instance.",
+  failover:
+    "At this request, which Faults lists as a hold, the sweep paused the other brokers and then killed this one. It moved the clock ahead to the election.",
 };
 
 /** An entry of `--json`'s `runs`. */
@@ -47,9 +62,12 @@ export async function judge(sweep: Sweep, run: Run, known: Finding[]): Promise<V
   const { fault, command, check, incomplete, seconds } = run;
   const findings = fault ? addedHarm(run, fault.kind, known) : run.findings;
   const passed = check ? !check.failure : !command.failure && (!fault || findings.length === 0);
-  const problems = [
+  const failures = [
     check?.failure && `The check ${check.failure}.`,
     command.failure && `The command ${command.failure}.`,
+  ];
+  const problems = [
+    ...failures,
     ...findings.map(
       ({ kind, severity, title, detail }) => `${kind}${severity === "advice" ? " (advice)" : ""}: ${title}. ${detail}`,
     ),
@@ -57,7 +75,12 @@ export async function judge(sweep: Sweep, run: Run, known: Finding[]): Promise<V
   ].flatMap((problem) => problem || []);
   const heading = { fault: fault?.text ?? null, hit: run.isHit };
   const isReported = fault ? !passed || (!check && incomplete) : problems.length > 0;
-  const path = isReported ? await save(sweep, headingOf(heading), run) : undefined;
+  const note = {
+    title: headingOf(heading),
+    text: [fault && run.isHit && CAUSED[fault.kind], ...failures].filter(Boolean).join(" "),
+    output: stripVTControlCharacters(tailOf([check, command].find((one) => one?.failure)?.output ?? "")),
+  };
+  const path = isReported ? await save(sweep, note, run) : undefined;
   return {
     ...heading,
     kind: fault?.kind ?? null,
@@ -85,11 +108,11 @@ function addedHarm({ findings, hadError }: Run, fault: Kind, known: Finding[]): 
 }
 
 /** Resolves to the path of the report and the log, without their extensions. */
-async function save({ directory }: Sweep, heading: string, { cluster, command, check }: Run): Promise<string> {
-  const words = heading.replace(/\b(api|error)=/g, "").match(/\w+/g) ?? [];
+async function save({ directory }: Sweep, note: RunNote, { cluster, command, check }: Run): Promise<string> {
+  const words = note.title.replace(/\b(api|error)=/g, "").match(/\w+/g) ?? [];
   const path = join(directory, words.join("-").toLowerCase());
   try {
-    await cluster.saveReport(`${path}.html`);
+    await saveReport(`${path}.html`, { ...copyRecording(cluster.loop.engine), note }, "en");
     await writeFile(`${path}.log`, check ? `${command.output}\n--- check ---\n${check.output}` : command.output);
   } catch (cause) {
     throw new UsageError(`--reports ${directory}: ${messageOf(cause)}`, { cause });
