@@ -237,8 +237,10 @@ test("an application opens on its flow, and one order is followed across its top
   const [orders, retries, counts] = ["shop.orders.v1", "shop.orders.v1-retry-1000", "shop.counts"];
   const node = (name: string): Locator => page.locator(`step-flow .node[title^="${name}\\a "]`);
   const rows = page.locator("step-records .row");
-  const [admin, shop, billing] = [
+  const [admin, audit, shop, billing] = [
     live.client("setup").admin(),
+    // Its commit is in the lane of a producer to other topics.
+    live.client("billing").admin(),
     live.client("shop").producer(),
     live.client("billing").producer(),
   ];
@@ -259,15 +261,15 @@ test("an application opens on its flow, and one order is followed across its top
     // kafkajs deletes only from a topic whose metadata it has.
     await admin.fetchTopicOffsets(counts);
     await admin.deleteTopicRecords({ topic: counts, partitions: [{ partition: 0, offset: "1" }] });
-    await admin.setOffsets({ groupId: "mail", topic: orders, partitions: [{ partition: 0, offset: "1" }] });
+    await audit.setOffsets({ groupId: "mail", topic: orders, partitions: [{ partition: 0, offset: "1" }] });
   } finally {
-    await Promise.all([admin, shop, billing].map((client) => client.disconnect()));
+    await Promise.all([admin, audit, shop, billing].map((client) => client.disconnect()));
   }
   await page.setViewportSize({ width: 1366, height: 650 });
   await page.goto(live.url);
   await expect(node("mail")).toContainText("lag 1");
   await expect(node("billing")).toContainText("3 sent");
-  await expect(node(counts)).toContainText("2 records · 1 deleted");
+  await expect(node(counts)).toContainText("2 written · 1 deleted");
   await expect(page.locator(".counters p")).toHaveText([
     "5 acknowledged",
     "1 deleted by cleanup",
@@ -281,6 +283,14 @@ test("an application opens on its flow, and one order is followed across its top
   await expect(count(page, "billing", "sent")).toHaveText("1");
   await expect(page.locator("step-sequence .frame.produce")).toHaveCount(1);
   await expect(page.locator("step-sequence .headings")).not.toContainText("shop");
+  await expect(page.locator("step-sequence")).not.toContainText("OffsetCommit");
+  await expect(page.locator(".counters")).toBeHidden();
+
+  await tab(page, "Flow").click();
+  await node(counts).click();
+  await card(page, "billing").locator(".record").first().click();
+  await expect(page.getByRole("dialog")).toContainText("deleted the records before offset 1");
+  await page.keyboard.press("Escape");
 
   await tab(page, "Flow").click();
   await rows.last().click();

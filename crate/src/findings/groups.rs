@@ -3,7 +3,6 @@
 use super::burst::Burst;
 use super::{Context, Finding, FindingCause, FindingKind, Severity};
 use crate::experiment::ClientKind;
-use crate::gateway::real_client::RealClient;
 use crate::node::{Duration, GroupState, Note, RemovalReason, TopicPartition};
 use crate::ordered::BTreeMap;
 
@@ -33,14 +32,9 @@ struct Member {
     partitions: Vec<TopicPartition>,
 }
 
-fn client_of<'a>(cx: &Context<'a>, member_id: &str) -> Option<&'a RealClient> {
-    let mut clients = cx.lab.frame_observers().flat_map(|frames| frames.clients());
-    clients.find(|client| client.member_id.as_deref() == Some(member_id))
-}
-
 /// `None` unless the member was removed for a timeout that it did not intend.
 pub(super) fn timeout_of(cx: &Context<'_>, member_id: &str, reason: RemovalReason) -> Option<FindingCause> {
-    let member = client_of(cx, member_id);
+    let member = cx.lab.real_member(member_id);
     match reason {
         _ if member.is_some_and(|member| member.has_closed_without_leaving()) => None,
         RemovalReason::SessionTimeout => Some(FindingCause::SessionTimeout),
@@ -69,10 +63,11 @@ impl Groups {
                 let group = self.0.get_mut(id)?;
                 group.vacancies += 1;
                 group.rebalances_with_same_members = 0;
-                let client = Some(group.members.remove(member_id)?.client_id);
+                let (client_id, real) = (group.members.remove(member_id)?.client_id, cx.lab.real_member(member_id));
+                let client = Some(real.map_or(client_id, |member| member.name.clone()));
                 let (group, cause) = (Some(id.clone()), Some(timeout_of(cx, member_id, *reason)?));
                 // A process that is killed, as in a restart, cannot leave its group.
-                let has_exited = client_of(cx, member_id).is_some_and(|member| member.has_exited);
+                let has_exited = real.is_some_and(|member| member.has_exited);
                 let is_restart = has_exited && cause != Some(FindingCause::PollTimeout);
                 let severity = if is_restart { Severity::Advice } else { Severity::Harm };
                 cx.report(Finding {

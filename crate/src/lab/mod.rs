@@ -392,6 +392,11 @@ impl Lab {
         self.world().process_ids().filter_map(|process| self.frame_observer(process))
     }
 
+    pub(crate) fn real_member(&self, member_id: &str) -> Option<&RealClient> {
+        let mut clients = self.frame_observers().flat_map(FrameObserver::clients);
+        clients.find(|client| client.member_id.as_deref() == Some(member_id))
+    }
+
     pub(crate) fn has_real_client(&self, client_id: &str) -> bool {
         let shown = shown_client_id(client_id);
         self.frame_observers().any(|frames| frames.client_id() == shown)

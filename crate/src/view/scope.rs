@@ -6,6 +6,18 @@ use super::run::Run;
 use super::{FrameKind, FrameRow};
 use crate::node::{Note, Observation};
 use crate::ordered::BTreeSet;
+use crate::wire::ApiKey;
+use crate::wire::messages::offset_commit::OffsetCommitRequest;
+
+const GROUP_APIS: [ApiKey; 7] = [
+    ApiKey::OFFSET_COMMIT,
+    ApiKey::OFFSET_FETCH,
+    ApiKey::JOIN_GROUP,
+    ApiKey::SYNC_GROUP,
+    ApiKey::HEARTBEAT,
+    ApiKey::LEAVE_GROUP,
+    ApiKey::CONSUMER_GROUP_HEARTBEAT,
+];
 
 #[derive(Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -17,7 +29,7 @@ pub struct Scope {
 }
 
 impl Scope {
-    /// Without the exchanges of other clients, and those that carry only other topics' records.
+    /// Without the exchanges of other clients, and those about only other topics or groups.
     pub(super) fn retain_frames(&self, run: &Run, frames: &mut Vec<usize>) {
         let (story, mut excluded) = (run.story(), BTreeSet::new());
         let exchange = |frame: &FrameRow| (frame.conn, frame.correlation_id);
@@ -30,7 +42,8 @@ impl Scope {
                 _ => None,
             };
             let has_lanes = self.has_lane(run, frame.from) && self.has_lane(run, frame.to);
-            if has_lanes && event.is_some_and(|event| !self.has_event(run, event)) {
+            let is_other = || event.is_some_and(|event| !self.has_event(run, event)) || !self.has_request(run, frame);
+            if has_lanes && is_other() {
                 excluded.insert(exchange(frame));
             }
             has_lanes
@@ -50,6 +63,22 @@ impl Scope {
 
     fn has_lane(&self, run: &Run, lane: usize) -> bool {
         self.lanes.contains(&lane) || is_node(run, lane)
+    }
+
+    /// False for another group's request, and for a commit in other topics. A lane can have a producer and a consumer.
+    fn has_request(&self, run: &Run, frame: &FrameRow) -> bool {
+        match (frame.kind, ApiKey(frame.api_key)) {
+            (FrameKind::Request, ApiKey::OFFSET_COMMIT) => {
+                let Some(OffsetCommitRequest { group_id, topics, .. }) = run.request(frame).and_then(|it| it.read())
+                else {
+                    return true;
+                };
+                let name_of = |id| Some(&run.lab().metadata()?.topic_by_id(id)?.name);
+                let mut names = topics.iter().map(|topic| name_of(topic.topic_id).unwrap_or(&topic.name));
+                self.groups.contains(&group_id) && names.any(|name| self.topics.contains(name))
+            }
+            (_, api) => !self.groups.is_empty() || !GROUP_APIS.contains(&api),
+        }
     }
 
     /// False if the event is only about other topics or groups.

@@ -11,7 +11,7 @@ const en = {
   flow: {
     tab: "Flow",
     brokers: "Brokers",
-    hint: "Select a producer, topic or group to see it alone. Rates are records per second, over the last 5 s.",
+    hint: "Point at a producer, topic or group to see its links, or select it to see it alone. Rates are records per second, over the last 5 s.",
     columns: { producers: "Producers", topics: "Topics", consumers: "Groups and consumers" },
     kinds: { producer: "Producer", topic: "Topic", group: "Group", consumer: "Consumer" } satisfies Record<
       FlowKind | "topic",
@@ -20,6 +20,7 @@ const en = {
     sent: (count: number): string => `${grouped(count)} sent`,
     fetched: (count: number): string => `${grouped(count)} fetched`,
     records: (count: number): string => counted(count, "record"),
+    written: (count: number): string => `${grouped(count)} written`,
     deleted: (count: number): string => `${grouped(count)} deleted`,
     partitions: (count: number): string => counted(count, "partition"),
     offline: (count: number): string => `${grouped(count)} without leader`,
@@ -66,12 +67,13 @@ const zh: ApplicationMessages = {
   flow: {
     tab: "数据流",
     brokers: "Broker",
-    hint: "点击生产者、topic 或消费组可单独查看。速率是最近 5 秒内平均每秒的消息数。",
+    hint: "指向生产者、topic 或消费组可突出它的连线，点击可单独查看。速率是最近 5 秒内平均每秒的消息数。",
     columns: { producers: "生产者", topics: "Topic", consumers: "消费组与消费者" },
     kinds: { producer: "生产者", topic: "Topic", group: "消费组", consumer: "消费者" },
     sent: (count) => `已发送 ${grouped(count)}`,
     fetched: (count) => `已拉取 ${grouped(count)}`,
     records: (count) => `${grouped(count)} 条消息`,
+    written: (count) => `已写入 ${grouped(count)}`,
     deleted: (count) => `已清理 ${grouped(count)}`,
     partitions: (count) => `${grouped(count)} 个分区`,
     offline: (count) => `${grouped(count)} 个分区无 leader`,

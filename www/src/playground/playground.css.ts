@@ -52,6 +52,7 @@ export const playgroundStyles = css`
   }
   .toolbar select {
     max-width: 150px;
+    text-overflow: ellipsis;
   }
 
   .pane {

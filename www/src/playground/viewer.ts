@@ -277,6 +277,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     else this.#rate.reset();
     const [{ panel, enlarged, fold }, isBusy] = [this, this.#rate.isHigh];
     const parts = this.parts(run, scene);
+    // The totals cover the whole cluster, so a part of it has none.
+    const { scope } = this.shownPart(run);
     const notice = messageOf(run.problem ?? this.notice, language);
     const body = html`
       ${parts.bars}
@@ -301,12 +303,12 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
               })
             }
           </div>
-          ${counters({ counters: parts.counters ?? [], totals: scene.totals, hasRealClients: run.state.timeline.lanes.some(({ real }) => real) }, language)}
+          ${scope ? nothing : counters({ counters: parts.counters ?? [], totals: scene.totals, hasRealClients: run.state.timeline.lanes.some(({ real }) => real) }, language)}
           <p class="activity">
             ${noQuorumSentence(scene, language) ?? reassignmentSentence(scene, language) ?? parts.activity}
           </p>
         </div>
-        ${panelPane({ panel, enlarged, fold, isBusy, scope: this.shownPart(run).scope }, parts.panels, run, language)}
+        ${panelPane({ panel, enlarged, fold, isBusy, scope }, parts.panels, run, language)}
       </div>
       ${
         notice

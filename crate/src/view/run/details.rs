@@ -10,6 +10,8 @@ use crate::log::{LOG_SUFFIX, log_directory_name, segment_file};
 use crate::sim::{Events, ProcessId};
 use crate::view::story::sent_bytes;
 use crate::view::{FrameRow, FrameSource, Inspected, inspect, why};
+use crate::wire::RequestFrame;
+use crate::wire::frame::without_prefix;
 
 /// A frame with its size prefix.
 pub(super) fn frame_bytes(frame: &FrameRow, events: &dyn Events) -> Option<Bytes> {
@@ -22,6 +24,10 @@ impl Run {
     pub fn frame(&self, index: usize) -> Option<Inspected> {
         let frame = self.story().frame(index)?;
         Some(inspect::frame(frame_bytes(frame, &self.recording)?, frame))
+    }
+
+    pub(in crate::view) fn request(&self, frame: &FrameRow) -> Option<RequestFrame> {
+        RequestFrame::new(without_prefix(&frame_bytes(frame, &self.recording)?)).ok()
     }
 
     /// The active segment of a shown partition on its leader's disk at the position.

@@ -134,10 +134,7 @@ impl Labeler {
 
 /// The name of the real client that uses this member id.
 pub(in crate::view) fn real_member<'a>(lab: &'a Lab, member_id: &str) -> Option<&'a String> {
-    lab.world().process_ids().find_map(|process| {
-        let mut clients = lab.frame_observer(process)?.clients().iter();
-        Some(&clients.find(|client| client.member_id.as_deref() == Some(member_id))?.name)
-    })
+    Some(&lab.real_member(member_id)?.name)
 }
 
 fn removal(reason: RemovalReason, member: String) -> MarkEvent {

@@ -1,8 +1,8 @@
-//! A record that was deleted before a consumer had read it.
+//! A record that was deleted, perhaps before a consumer had read it.
 
 use super::past::Past;
-use super::{Finding, LinkEvent, WhyQuery, WhyReason};
-use crate::node::{DeletionReason, Note};
+use super::{Finding, Link, LinkEvent, WhyQuery, WhyReason};
+use crate::node::{DeletionReason, Note, TopicPartition};
 use crate::sim::Event;
 
 /// `None` unless the client has missed the record.
@@ -10,13 +10,7 @@ pub(super) fn explain(past: &Past<'_>, client: usize, query: &WhyQuery) -> Optio
     let (queried, offset) = (query.partition.as_ref()?, query.offset?);
     let mut missed = past.observer.missed(client).iter();
     let missed = missed.find(|missed| missed.partition == *queried && missed.offsets.contains(&offset))?;
-    let log_start = |event: &Event| {
-        event.notes().find_map(|note| match note {
-            Note::LogStart { partition, offset: start } if partition == queried && *start > offset => Some(*start),
-            _ => None,
-        })
-    };
-    let (deletion, log_start_offset) = past.events().find_map(|event| Some((event, log_start(event)?)))?;
+    let (deletion, deleted) = deletion(past, queried, offset)?;
     let is_retention = deletion.notes().any(|note| {
         matches!(note, Note::SegmentsDeleted { partition, reason, .. }
             if partition == queried && *reason != DeletionReason::LogStartOffset)
@@ -26,7 +20,18 @@ pub(super) fn explain(past: &Past<'_>, client: usize, query: &WhyQuery) -> Optio
         Note::PositionSet { partition, offset } if partition == queried => Some(*offset),
         _ => None,
     })?;
-    let deleted = past.link(deletion, LinkEvent::Deleted { log_start_offset });
     let reset = past.link(reset, LinkEvent::PositionReset { offset: position });
     Some(Finding::new(deleted, WhyReason::DeletedUnread { is_retention }, vec![reset]))
+}
+
+/// The event that moved the log start offset past this offset.
+pub(super) fn deletion<'a>(past: &Past<'a>, queried: &TopicPartition, offset: i64) -> Option<(&'a Event, Link)> {
+    let log_start = |event: &Event| {
+        event.notes().find_map(|note| match note {
+            Note::LogStart { partition, offset: start } if partition == queried && *start > offset => Some(*start),
+            _ => None,
+        })
+    };
+    let (event, log_start_offset) = past.events().find_map(|event| Some((event, log_start(event)?)))?;
+    Some((event, past.link(event, LinkEvent::Deleted { log_start_offset })))
 }

@@ -110,7 +110,11 @@ fn diagnose(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
                 Presence::Lost if send.appends.is_empty() => requests::never_appended(past, send),
                 Presence::Lost => loss::explain(past, send),
                 Presence::Absent => loss::explain(past, send).map(|finding| Finding { cause: None, ..finding }),
-                Presence::InLog(_) | Presence::Deleted => None,
+                Presence::Deleted => {
+                    let (_, deleted) = missed::deletion(past, send.partition.as_ref()?, send.appends.last()?.offset)?;
+                    Some(Finding { cause: None, links: vec![deleted] })
+                }
+                Presence::InLog(_) => None,
             }
         }
     }

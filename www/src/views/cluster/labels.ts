@@ -48,12 +48,13 @@ export function columnsOf(text: string): number {
   return [...text].reduce((sum, character) => sum + (character >= "\u2e80" ? 2 : 1), 0);
 }
 
+/** A kept end loses a leading hyphen, which would read as a minus sign. */
 function truncate(text: string, columns: number, kept: "start" | "end"): string {
   if (columnsOf(text) <= columns) return text;
   const characters = kept === "start" ? [...text].slice(0, columns) : [...text].slice(-columns);
   while (characters.length > 0 && columnsOf(characters.join("")) >= columns)
     characters.splice(kept === "start" ? -1 : 0, 1);
-  return kept === "start" ? `${characters.join("")}…` : `…${characters.join("")}`;
+  return kept === "start" ? `${characters.join("")}…` : `…${characters.join("").replace(/^-/, "")}`;
 }
 
 /** The name is shortened first, because a part of a number reads as another number. */

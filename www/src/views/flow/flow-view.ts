@@ -94,7 +94,10 @@ export class StepFlow extends LitElement {
 
   #topic({ name, partitions, offline, records, rate, deleted }: FlowTopic): TemplateResult {
     const text = applicationMessages[this.language].flow;
-    const facts = [text.records(records), deleted > 0 ? text.deleted(deleted) : text.partitions(partitions)];
+    const facts =
+      deleted > 0
+        ? [text.written(records), text.deleted(deleted)]
+        : [text.records(records), text.partitions(partitions)];
     const pills = [this.#rate(rate), offline > 0 ? pill(text.offline(offline), "bad") : nothing];
     return this.#node({ kind: "topic", name }, { facts, pills, details: [text.partitions(partitions)] });
   }

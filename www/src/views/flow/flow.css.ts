@@ -7,7 +7,7 @@ export const flowStyles = css`
     scrollbar-width: thin;
   }
   .application {
-    --link-width: clamp(14px, 5cqw, 80px);
+    --link-width: clamp(14px, 7cqw, 80px);
     display: grid;
     grid-auto-flow: column;
     grid-template: auto 1fr / minmax(0, 3.7fr) var(--link-width) minmax(0, 5fr) var(--link-width) minmax(0, 5.4fr);

@@ -58,9 +58,13 @@ export class StepRecords extends LitElement {
     const { session, topics, text, isWholeWord, rows, position, opened } = this;
     const [query, start] = [{ topics, text: text.trim(), isWholeWord, rows }, performance.now()];
     const isStale = position.event !== this.#read.event && (!this.playing || start >= this.#read.nextMs);
-    if (!isStale && JSON.stringify(query) === this.#read.query) return;
+    const isSameQuery = JSON.stringify(query) === this.#read.query;
+    if (!isStale && isSameQuery) return;
     this.#table = session.recordTable(query);
-    if (opened) this.opened = this.#whole(opened);
+    const whole = (this.opened = opened && this.#whole(opened));
+    // Newer records must not push the opened one out of the table.
+    if (whole && isSameQuery && this.#table.rows.every((row) => idOf(row) !== idOf(whole)))
+      this.#table.rows.push(whole);
     const nextMs = start + Math.max(REFRESH_MS, (performance.now() - start) / WORK_SHARE);
     this.#read = { query: JSON.stringify(query), event: position.event, nextMs };
   }
@@ -98,7 +102,7 @@ export class StepRecords extends LitElement {
               ${Object.entries(text.columns).map(([name, label]) => html`<th class=${name}>${label}</th>`)}
             </tr>
           </thead>
-          <tbody>
+          <tbody @pointerdown=${this.#holdRows}>
             ${repeat(rows, idOf, (row) => this.#row(row))}
           </tbody>
         </table>
@@ -144,6 +148,11 @@ export class StepRecords extends LitElement {
         ${recordContent(row, this.groups, text)}
       </td>
     </tr>`;
+  }
+
+  /** A click is lost if its row moves before the button is released. */
+  #holdRows(): void {
+    this.#read.nextMs = Math.max(this.#read.nextMs, performance.now() + REFRESH_MS);
   }
 
   /** Time stops, or new rows would push the record out of view. */
