@@ -16,6 +16,8 @@ const nth = (page: Page, index: number) => page.locator("step-command").nth(inde
 
 async function run(command: Locator, output: string | RegExp): Promise<void> {
   await button(command, "Run").click();
+  // Until it has started, it shows the previous run's output.
+  await expect(command.locator('.buttons [aria-disabled="true"]')).toHaveCount(0);
   await expect(command.locator(".screen").first()).toContainText(output);
 }
 

@@ -33,6 +33,8 @@ export abstract class BlockControls extends LitElement {
   /** The cluster as the last run left it, or as it is during a run. */
   #still: Still | undefined;
   #wasRunning = false;
+  /** Since the copy of the lesson was requested. */
+  #hasStepChanged = false;
 
   static override styles: CSSResultGroup = [
     shared,
@@ -193,16 +195,18 @@ export abstract class BlockControls extends LitElement {
 
   async #open(): Promise<StepPlayground> {
     const lab = blockCluster(this.command, this.command.for, this.text);
+    lab.addEventListener("step-change", this.#discardCopy);
+    this.#hasStepChanged = false;
     const playground = await lab.loadPlayground();
     [this.copy, this.#playground] = playground.isConnected ? [undefined, playground] : [playground, undefined];
-    lab.addEventListener("step-change", this.#discardCopy);
     await this.updateComplete;
     await playground.whenOpen();
-    return playground;
+    return this.copy && this.#hasStepChanged ? this.#open() : playground;
   }
 
   /** Its output would no longer match the lesson's picture. */
   readonly #discardCopy = async (): Promise<void> => {
+    this.#hasStepChanged = true;
     if (!this.copy || this.starting) return;
     this.copy = undefined;
     // Removing the copy reports its last output.
