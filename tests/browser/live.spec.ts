@@ -283,7 +283,7 @@ test("an application opens on its flow, and one order is followed across its top
   await expect(count(page, "billing", "sent")).toHaveText("1");
   await expect(page.locator("step-sequence .frame.produce")).toHaveCount(1);
   await expect(page.locator("step-sequence .headings")).not.toContainText("shop");
-  await expect(page.locator("step-sequence")).not.toContainText("OffsetCommit");
+  await expect(page.locator("step-sequence")).not.toContainText(/OffsetCommit|ListOffsets/);
   await expect(page.locator(".counters")).toBeHidden();
 
   await tab(page, "Flow").click();

@@ -32,6 +32,7 @@ pub use self::fault::RequestFault;
 pub use self::filter::RequestFilter;
 pub use self::logged_request::{LoggedRequest, RequestOutcome};
 pub(crate) use self::pending::PendingRequests;
+pub(crate) use self::resources::named_in;
 
 /// Looks up the name of a topic by its id.
 pub(crate) type TopicNames<'a> = &'a dyn Fn(Uuid) -> Option<String>;

@@ -7,7 +7,7 @@ use crate::network::error_injection::Partitions;
 use crate::ordered::BTreeSet;
 use crate::wire::schema::{Kind, Type};
 use crate::wire::tree::{self, Label, Leaf};
-use crate::wire::{ApiKey, Uuid, messages};
+use crate::wire::{ApiKey, RequestFrame, Uuid, messages};
 
 /// Values of `ConfigResource.Type`.
 const TOPIC_CONFIG: i64 = 2;
@@ -67,16 +67,26 @@ pub(super) fn topic_name((id, name): &(Uuid, String), topic_names: TopicNames<'_
     if id.is_zero() { name.clone() } else { topic_names(*id).unwrap_or_else(|| id.to_string()) }
 }
 
+/// The names of the topics and of the groups in a request.
+pub(crate) fn named_in(request: &RequestFrame, topic_names: TopicNames<'_>) -> [BTreeSet<String>; 2] {
+    let Resources { topics, groups } = Resources::read(request, Partitions::default());
+    [topics.0.keys().map(|topic| topic_name(topic, topic_names)).collect(), groups]
+}
+
 impl Resources {
     pub fn of(entry: &Entry) -> Resources {
-        let topics = entry.session_partitions.as_deref().cloned().unwrap_or_default();
+        Resources::read(&entry.request, entry.session_partitions.as_deref().cloned().unwrap_or_default())
+    }
+
+    /// Adds the request's own to `topics`.
+    fn read(request: &RequestFrame, topics: Partitions) -> Resources {
         let mut resources = Resources { topics, groups: BTreeSet::new() };
         // The partitions of the last topic.
         let mut partitions = None;
         // The enclosing fields, with their depths.
         let mut path: Vec<(u8, &str)> = Vec::new();
         let (mut config_type, mut key_type) = (0, GROUP_KEY);
-        for node in tree::request(entry.request.bytes()).0.nodes {
+        for node in tree::request(request.bytes()).0.nodes {
             path.retain(|(depth, _)| *depth < node.depth);
             if let Label::Field(name) = node.label {
                 path.push((node.depth, name));

@@ -4,20 +4,10 @@ use serde::Deserialize;
 
 use super::run::Run;
 use super::{FrameKind, FrameRow};
+use crate::intercept::named_in;
 use crate::node::{Note, Observation};
 use crate::ordered::BTreeSet;
 use crate::wire::ApiKey;
-use crate::wire::messages::offset_commit::OffsetCommitRequest;
-
-const GROUP_APIS: [ApiKey; 7] = [
-    ApiKey::OFFSET_COMMIT,
-    ApiKey::OFFSET_FETCH,
-    ApiKey::JOIN_GROUP,
-    ApiKey::SYNC_GROUP,
-    ApiKey::HEARTBEAT,
-    ApiKey::LEAVE_GROUP,
-    ApiKey::CONSUMER_GROUP_HEARTBEAT,
-];
 
 #[derive(Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -65,20 +55,16 @@ impl Scope {
         self.lanes.contains(&lane) || is_node(run, lane)
     }
 
-    /// False for another group's request, and for a commit in other topics. A lane can have a producer and a consumer.
+    /// False for a client's request that names only other topics or groups. A lane can have several clients.
     fn has_request(&self, run: &Run, frame: &FrameRow) -> bool {
-        match (frame.kind, ApiKey(frame.api_key)) {
-            (FrameKind::Request, ApiKey::OFFSET_COMMIT) => {
-                let Some(OffsetCommitRequest { group_id, topics, .. }) = run.request(frame).and_then(|it| it.read())
-                else {
-                    return true;
-                };
-                let name_of = |id| Some(&run.lab().metadata()?.topic_by_id(id)?.name);
-                let mut names = topics.iter().map(|topic| name_of(topic.topic_id).unwrap_or(&topic.name));
-                self.groups.contains(&group_id) && names.any(|name| self.topics.contains(name))
-            }
-            (_, api) => !self.groups.is_empty() || !GROUP_APIS.contains(&api),
-        }
+        // The events tell the topics of these, at less cost.
+        let has_records = [ApiKey::PRODUCE, ApiKey::FETCH].contains(&ApiKey(frame.api_key));
+        let is_read = frame.kind == FrameKind::Request && !is_node(run, frame.from) && !has_records;
+        let Some(request) = is_read.then(|| run.request(frame)).flatten() else { return true };
+        let [topics, groups] = named_in(&request, &|id| Some(run.lab().metadata()?.topic_by_id(id)?.name.clone()));
+        [(topics, &self.topics), (groups, &self.groups)]
+            .iter()
+            .all(|(named, own)| named.is_empty() || own.iter().any(|name| named.contains(name)))
     }
 
     /// False if the event is only about other topics or groups.
