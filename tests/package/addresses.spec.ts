@@ -1,4 +1,4 @@
-// Brokers behind a proxy, and the end of a broker whose input ends. Every address here is on loopback.
+// Brokers behind a proxy, and the end of a broker whose input ends. Every connection here is on loopback.
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
@@ -63,6 +63,13 @@ Object.entries(SERVERS).forEach(([name, [program, ...args]], index) => {
       await server.stop();
       proxy.close();
     }
+  });
+
+  test(`${name} explains that it cannot bind another machine's address`, async () => {
+    // RFC 5737 reserves it for documentation. A failed bind sends nothing.
+    const server = start(newDirectory(), program, ...args, "0", "--bind=192.0.2.1");
+    expect(await server.ended).toMatchObject({ status: 1 });
+    expect(server.output.stderr).toContain("--bind must be an address of this machine.");
   });
 });
 

@@ -51,9 +51,8 @@ impl Commits {
     }
 
     pub fn report_due(&mut self, cx: &mut Context<'_>) {
-        for Uncommitted { finding, reader: (process, client), due } in self.uncommitted.values_mut() {
-            let has_exited = || cx.lab.real_client(*process, *client).is_some_and(|client| client.has_exited);
-            if due.take_if(|due| *due <= cx.event.at || has_exited()).is_some() {
+        for Uncommitted { finding, reader, due } in self.uncommitted.values_mut() {
+            if cx.take_if_due(due, *reader) {
                 cx.report(finding.clone());
             }
         }

@@ -27,7 +27,7 @@ use self::writes::Writes;
 use crate::broker::replica::Partition;
 use crate::gateway::real_client::ObserverLimit;
 use crate::lab::Lab;
-use crate::node::{Note, Observation, TopicPartition};
+use crate::node::{Instant, Note, Observation, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::sim::{Event, ProcessId};
 use crate::wire::Uuid;
@@ -129,6 +129,12 @@ impl<'a> Context<'a> {
             transactional_id: client.and_then(|client| client.transactional_id.clone()),
             ..Finding::new(kind, self.us, self.event.id.ordinal, None)
         }
+    }
+
+    /// Clears the deadline and returns true once it has come, or the client has exited before it.
+    fn take_if_due(&self, deadline: &mut Option<Instant>, (process, client): ClientKey) -> bool {
+        let has_exited = || self.lab.real_client(process, client).is_some_and(|client| client.has_exited);
+        deadline.take_if(|deadline| *deadline <= self.event.at || has_exited()).is_some()
     }
 
     fn report(&mut self, finding: Finding) {

@@ -63,9 +63,8 @@ impl Rejections {
     }
 
     pub fn report_due(&mut self, cx: &mut Context<'_>) {
-        for (((process, client), ..), rejected) in &mut self.0 {
-            let has_exited = || cx.lab.real_client(*process, *client).is_some_and(|client| client.has_exited);
-            if rejected.due.take_if(|due| *due <= cx.event.at || has_exited()).is_some() {
+        for ((client, ..), rejected) in &mut self.0 {
+            if cx.take_if_due(&mut rejected.due, *client) {
                 let reported = std::mem::replace(&mut rejected.finding.count, rejected.payloads.values().sum());
                 cx.report(Finding { count: rejected.finding.count - reported, ..rejected.finding.clone() });
             }

@@ -1,18 +1,23 @@
 //! Where the brokers of a local cluster accept clients, and which addresses they advertise.
 
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::net::{IpAddr, Ipv6Addr};
 
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 use crate::node::Address;
 use crate::ordered::BTreeSet;
 
-/// The default is free ports on loopback, advertised as they are.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+/// What every listener binds, unless the user chooses another address for clients.
+pub const LOOPBACK: &str = "127.0.0.1";
+
+/// Checked [`AddressOptions`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
 pub struct ClientAddresses {
     /// `None` selects free ports.
     pub first_port: Option<u16>,
-    bind: Option<IpAddr>,
+    pub bound_host: String,
     advertised_host: Option<String>,
     /// One for each broker, or none to advertise the bound ports.
     advertised_ports: Vec<u16>,
@@ -37,7 +42,10 @@ impl AddressOptions {
             })
         };
         let bind = self.bind.as_deref().map(parse_bind).transpose()?;
-        let bound = ClientAddresses { bind, ..ClientAddresses::on_loopback(self.port) };
+        let mut bound = ClientAddresses::on_loopback(self.port);
+        if let Some(ip) = bind {
+            bound.bound_host = ip.to_string();
+        }
         let Some(text) = &self.advertise else {
             return match bind.filter(IpAddr::is_unspecified) {
                 Some(ip) => Err(format!(
@@ -67,19 +75,14 @@ impl AddressOptions {
 }
 
 impl ClientAddresses {
-    /// Port 0 selects free ports too.
+    /// Advertised as they are bound. Port 0 selects free ports too.
     pub fn on_loopback(first_port: Option<u16>) -> ClientAddresses {
-        ClientAddresses { first_port: first_port.filter(|port| *port != 0), ..ClientAddresses::default() }
-    }
-
-    /// Whether a bound or an advertised address was given.
-    #[cfg(not(target_arch = "wasm32"))]
-    pub fn is_custom(&self) -> bool {
-        self.bind.is_some() || self.advertised_host.is_some()
-    }
-
-    pub fn bound_host(&self) -> String {
-        self.bind.unwrap_or(Ipv4Addr::LOCALHOST.into()).to_string()
+        ClientAddresses {
+            first_port: first_port.filter(|port| *port != 0),
+            bound_host: LOOPBACK.to_owned(),
+            advertised_host: None,
+            advertised_ports: Vec::new(),
+        }
     }
 
     /// The address that clients get for a broker. Broker ids start at 1.
@@ -125,7 +128,7 @@ mod tests {
         let options =
             AddressOptions { port: Some(9092), bind: bind.map(str::to_owned), advertise: advertise.map(str::to_owned) };
         let addresses = options.check(2, ["port", "bind", "advertise"])?;
-        Ok(addresses.advertised(2, Address { host: addresses.bound_host(), port: 9093 }).to_string())
+        Ok(addresses.advertised(2, Address { host: addresses.bound_host.clone(), port: 9093 }).to_string())
     }
 
     #[test]

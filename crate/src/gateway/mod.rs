@@ -7,6 +7,8 @@ pub(crate) mod real_client;
 
 use serde::{Deserialize, Serialize};
 
+#[cfg(not(target_arch = "wasm32"))]
+pub(crate) use self::addresses::LOOPBACK;
 pub(crate) use self::addresses::{AddressOptions, ClientAddresses};
 pub(crate) use self::journal::{Cursor, Entry, EntryKind, Journal, SharedJournal};
 pub(crate) use self::process::{GATEWAY_LISTENER, Gateway, GatewayInput, UNREAD_BYTES_MAX, gateway_address};

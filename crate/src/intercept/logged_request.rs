@@ -5,8 +5,7 @@ use serde_json::Value;
 
 use super::TopicNames;
 use super::log::Entry;
-use super::resources::{Resources, topic_name};
-use crate::ordered::BTreeSet;
+use super::resources::Resources;
 use crate::sim::Verb;
 use crate::wire::json::body_to_json;
 use crate::wire::schema::Kind;
@@ -66,8 +65,6 @@ pub struct LoggedRequest {
 
 impl LoggedRequest {
     pub(super) fn of(entry: &Entry, resources: Resources, topic_names: TopicNames<'_>) -> LoggedRequest {
-        let mut topics = BTreeSet::new();
-        topics.extend(resources.topics.0.keys().map(|topic| topic_name(topic, topic_names)));
         let request = &entry.request;
         let (api, version) = (request.api_key(), request.version());
         let response = entry.response.as_ref().map(|frame| (frame, read_response(frame, api, version)));
@@ -78,7 +75,7 @@ impl LoggedRequest {
             client_id: request.client_id().to_owned(),
             broker: entry.broker,
             correlation_id: request.correlation_id(),
-            topics: topics.into_iter().collect(),
+            topics: resources.topic_names(topic_names).into_iter().collect(),
             group: resources.groups.into_iter().next(),
             outcome: entry.outcome,
             errors: response.as_ref().map(|(_, reading)| errors(reading)).unwrap_or_default(),

@@ -26,13 +26,12 @@ use crate::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
 
 use self::fetch_sessions::FetchSessions;
 use self::log::{Entry, RequestLog, unshared};
-use self::resources::Resources;
 
 pub use self::fault::RequestFault;
 pub use self::filter::RequestFilter;
 pub use self::logged_request::{LoggedRequest, RequestOutcome};
 pub(crate) use self::pending::PendingRequests;
-pub(crate) use self::resources::named_in;
+pub(crate) use self::resources::Resources;
 
 /// Looks up the name of a topic by its id.
 pub(crate) type TopicNames<'a> = &'a dyn Fn(Uuid) -> Option<String>;

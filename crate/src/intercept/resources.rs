@@ -57,7 +57,7 @@ impl ResourceType {
     }
 }
 
-pub(super) struct Resources {
+pub(crate) struct Resources {
     pub topics: Partitions,
     pub groups: BTreeSet<String>,
 }
@@ -67,15 +67,18 @@ pub(super) fn topic_name((id, name): &(Uuid, String), topic_names: TopicNames<'_
     if id.is_zero() { name.clone() } else { topic_names(*id).unwrap_or_else(|| id.to_string()) }
 }
 
-/// The names of the topics and of the groups in a request.
-pub(crate) fn named_in(request: &RequestFrame, topic_names: TopicNames<'_>) -> [BTreeSet<String>; 2] {
-    let Resources { topics, groups } = Resources::read(request, Partitions::default());
-    [topics.0.keys().map(|topic| topic_name(topic, topic_names)).collect(), groups]
-}
-
 impl Resources {
-    pub fn of(entry: &Entry) -> Resources {
+    /// With the partitions of its fetch session.
+    pub(super) fn of(entry: &Entry) -> Resources {
         Resources::read(&entry.request, entry.session_partitions.as_deref().cloned().unwrap_or_default())
+    }
+
+    pub fn of_request(request: &RequestFrame) -> Resources {
+        Resources::read(request, Partitions::default())
+    }
+
+    pub fn topic_names(&self, names: TopicNames<'_>) -> BTreeSet<String> {
+        self.topics.0.keys().map(|topic| topic_name(topic, names)).collect()
     }
 
     /// Adds the request's own to `topics`.

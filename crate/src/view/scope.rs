@@ -4,10 +4,10 @@ use serde::Deserialize;
 
 use super::run::Run;
 use super::{FrameKind, FrameRow};
-use crate::intercept::named_in;
+use crate::intercept::Resources;
 use crate::node::{Note, Observation};
 use crate::ordered::BTreeSet;
-use crate::wire::ApiKey;
+use crate::wire::{ApiKey, RequestFrame};
 
 #[derive(Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -60,9 +60,10 @@ impl Scope {
         // The events tell the topics of these, at less cost.
         let has_records = [ApiKey::PRODUCE, ApiKey::FETCH].contains(&ApiKey(frame.api_key));
         let is_read = frame.kind == FrameKind::Request && !is_node(run, frame.from) && !has_records;
-        let Some(request) = is_read.then(|| run.request(frame)).flatten() else { return true };
-        let [topics, groups] = named_in(&request, &|id| Some(run.lab().metadata()?.topic_by_id(id)?.name.clone()));
-        [(topics, &self.topics), (groups, &self.groups)]
+        let Some(request) = is_read.then(|| RequestFrame::new(run.payload(frame)?).ok()).flatten() else { return true };
+        let resources = Resources::of_request(&request);
+        let topics = resources.topic_names(&|id| Some(run.lab().metadata()?.topic_by_id(id)?.name.clone()));
+        [(topics, &self.topics), (resources.groups, &self.groups)]
             .iter()
             .all(|(named, own)| named.is_empty() || own.iter().any(|name| named.contains(name)))
     }

@@ -5,10 +5,8 @@ use std::ops::RangeInclusive;
 use bytes::Bytes;
 
 use super::run::Run;
-use super::story::sent_bytes;
-use super::{FrameKind, FrameRow, FrameSource};
+use super::{FrameKind, FrameRow};
 use crate::node::TopicPartition;
-use crate::wire::frame::without_prefix;
 use crate::wire::messages::share::fetch::{ShareAcknowledgeRequest, ShareFetchRequest, ShareFetchResponse};
 use crate::wire::{ApiKey, RequestFrame, Uuid, decode_response};
 
@@ -28,8 +26,7 @@ pub(super) struct ShareRecords {
 impl ShareRecords {
     /// `None` if the frame has none.
     pub fn of(run: &Run, frame: &FrameRow) -> Option<ShareRecords> {
-        let FrameSource::Written { bytes: write, .. } = frame.source else { return None };
-        let payload = || Some(without_prefix(&sent_bytes(run.event(write.event.ordinal)?, write)?));
+        let payload = || run.payload(frame);
         match (ApiKey(frame.api_key), frame.kind) {
             (ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE, FrameKind::Request) => Self::acknowledged(payload()?),
             (ApiKey::SHARE_FETCH, _) => Self::acquired(&decode_response(&payload()?, frame.api_version).ok()?.1),
@@ -89,7 +86,7 @@ impl ShareRecords {
     pub fn sends(&self, run: &Run) -> Vec<usize> {
         let snapshot = run.frontier_snapshot();
         let ranges = self.ranges.iter().filter_map(|(id, partition, offsets)| {
-            let topic = snapshot.lab.metadata()?.topics_by_name().find(|topic| topic.id == *id)?.name.clone();
+            let topic = snapshot.lab.metadata()?.topic_by_id(*id)?.name.clone();
             let history = snapshot.history.partitions.get(&TopicPartition { topic, partition: *partition })?;
             let log = history.replicas.get(&history.last_leader?.node)?;
             Some(offsets.clone().map(move |offset| history.send_at(log.epoch_at(offset)?, offset)))

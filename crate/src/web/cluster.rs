@@ -241,9 +241,9 @@ impl EmbeddedCluster {
     }
 
     /// Returns the advertised addresses. They and the bound `ports` are ordered by broker id.
-    pub fn advertise(&mut self, options: Ts<AddressOptions>, ports: &[u16]) -> Result<Vec<String>> {
-        let clients = check_addresses(options, ports.len() as u16, ["port", "bind", "advertise"])?;
-        let bound = (1..).zip(ports).map(|(id, port)| (id, Address { host: clients.bound_host(), port: *port }));
+    pub fn advertise(&mut self, clients: Ts<ClientAddresses>, ports: &[u16]) -> Result<Vec<String>> {
+        let clients = clients.to_rust()?;
+        let bound = (1..).zip(ports).map(|(id, port)| (id, Address { host: clients.bound_host.clone(), port: *port }));
         let addresses: BTreeMap<_, _> = bound.map(|(id, address)| (id, clients.advertised(id, address))).collect();
         let texts = addresses.values().map(ToString::to_string).collect();
         self.0.advertise(addresses);
@@ -276,18 +276,14 @@ impl EmbeddedCluster {
     }
 }
 
-fn check_addresses(options: Ts<AddressOptions>, brokers: u16, names: [&str; 3]) -> Result<ClientAddresses> {
-    Ok(options.to_rust()?.check(brokers, names).map_err(|why| Message::verbatim(&why))?)
-}
-
-/// Checks the options, and returns the IP address to bind. Errors have the last three arguments as the options' names.
-#[wasm_bindgen(js_name = boundHost)]
-pub fn bound_host(
+/// Errors have the last three arguments as the options' names.
+#[wasm_bindgen(js_name = checkAddresses)]
+pub fn check_addresses(
     options: Ts<AddressOptions>,
     brokers: u16,
     port: &str,
     bind: &str,
     advertise: &str,
-) -> Result<String> {
-    Ok(check_addresses(options, brokers, [port, bind, advertise])?.bound_host())
+) -> Result<Ts<ClientAddresses>> {
+    to_js(options.to_rust()?.check(brokers, [port, bind, advertise]).map_err(|why| Message::verbatim(&why))?)
 }

@@ -1,15 +1,9 @@
 // Checks where the brokers are to accept clients. The engine has the rules, and must be loaded.
 
-import { type AddressOptions, boundHost } from "../../pkg/steplog.js";
+import { type ClientAddresses, checkAddresses } from "../../pkg/steplog.js";
 import { messageOf } from "../error-message.js";
 import { firstPort, text } from "./arguments.js";
 import type { ListenOptions } from "./types.js";
-
-export interface ClientAddresses {
-  /** With port 0, the brokers take free ports. */
-  options: AddressOptions & { port: number };
-  boundHost: string;
-}
 
 /** `names` are those of the options in errors. */
 export function clientAddresses(
@@ -23,7 +17,7 @@ export function clientAddresses(
     advertise: advertise === undefined ? advertise : text(names.advertise, advertise),
   };
   try {
-    return { options, boundHost: boundHost(options, brokers, names.port, names.bind, names.advertise) };
+    return checkAddresses(options, brokers, names.port, names.bind, names.advertise);
   } catch (cause) {
     throw new TypeError(messageOf(cause), { cause });
   }

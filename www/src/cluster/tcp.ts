@@ -5,8 +5,8 @@ import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { PassThrough } from "node:stream";
 
-import type { ClusterEvent, EmbeddedCluster } from "../engine/cluster.js";
-import { type ClientAddresses, clientAddresses } from "./addresses.js";
+import type { ClientAddresses, ClusterEvent, EmbeddedCluster } from "../engine/cluster.js";
+import { clientAddresses } from "./addresses.js";
 import { INT32_MAX } from "./arguments.js";
 import type { Listeners } from "./cluster.js";
 import type { EventLoop } from "./event-loop.js";
@@ -91,14 +91,14 @@ class TcpListeners implements Listeners {
   }
 
   async start(): Promise<void> {
-    const { options } = this.#clients;
+    const { firstPort } = this.#clients;
     for (const { id } of this.#loop.engine.brokers()) {
-      const port = { number: options.port === 0 ? 0 : options.port + id - 1 };
+      const port = { number: firstPort ? firstPort + id - 1 : 0 };
       this.#ports.set(id, port);
       await this.#bind(id, port);
     }
     const ports = Uint16Array.from(this.#ports.values(), ({ number }) => number);
-    this.addresses = this.#loop.engine.advertise(options, ports);
+    this.addresses = this.#loop.engine.advertise(this.#clients, ports);
     this.#loop.engine.limitSockets(socketsMax());
     this.#loop.onEvent((event) => this.#handle(event));
     this.#loop.onClose = (failure) => {

@@ -22,6 +22,10 @@ export const liveStyles = css`
   .replaying:empty {
     display: none;
   }
+  /* All eight tabs fit on a laptop. */
+  .pane .tabs:has(> :nth-child(8)) button {
+    padding-inline: 4px;
+  }
   .toolbar .fail {
     border-color: var(--_accent);
     color: var(--_accent);

@@ -83,7 +83,8 @@ class StepLive extends Viewer<RecordedRun> {
       loadViews(),
     ]);
     const run = new RecordedRun(Session.ofRecording(bytes), host, {
-      moved: (continuous) => this.moved(continuous, this.run?.status === "live"),
+      // The flow and the records are read from the session, which can be seconds further in the next frame.
+      moved: (continuous) => this.moved(continuous, true),
       progressed: (fraction) => this.showProgress(fraction),
       received: () => this.requestUpdate(),
     });
@@ -190,7 +191,7 @@ class StepLive extends Viewer<RecordedRun> {
     </div>`;
   }
 
-  protected override parts(run: RecordedRun, scene: Scene): Parts {
+  protected override parts(run: RecordedRun, scene: Scene, { topics }: ShownPart): Parts {
     const { language } = this;
     const text = liveMessages[language];
     const { selected } = this.#pictures;
@@ -204,14 +205,14 @@ class StepLive extends Viewer<RecordedRun> {
       activity:
         caption(run.recentMarks, run.state.timeline, language) ||
         (picture ? applicationMessages[language].flow.hint : text.hint),
-      panels: this.#panels(run, scene),
+      panels: this.#panels(run, scene, topics),
       clock: clockBar(run, language),
       popover: (shown) => this.#ownContent(shown, run, scene),
       clientBody: (client, cluster) => realClientBody(client, cluster, text),
     };
   }
 
-  #panels(run: RecordedRun, { groups }: Scene): Panels {
+  #panels(run: RecordedRun, { groups }: Scene, topics: string[]): Panels {
     const { language } = this;
     const text = liveMessages[language];
     const { sequence, console, files, charts, history } = playgroundMessages[language].panels;
@@ -236,7 +237,7 @@ class StepLive extends Viewer<RecordedRun> {
         findings: () => findingsPanel(run, this.#note, language),
         faults: () => faultsPanel(run, text),
         records: () => {
-          const [{ session, state, playing }, { topics }] = [run, this.shownPart(run)];
+          const { session, state, playing } = run;
           return html`${Object.assign(this.#records, { session, position: state.position, playing, topics, groups, language })}`;
         },
         history: () => historyPanel(run, text.historyHint, language, faultRows),

@@ -3,8 +3,9 @@
 import type { FlowKind, PayloadFormat } from "../engine/index.js";
 import { grouped } from "../format.js";
 import type { Language } from "./language.js";
+import { nounFor } from "./plural.js";
 
-const counted = (count: number, noun: string): string => `${grouped(count)} ${noun}${count === 1 ? "" : "s"}`;
+const groupedCount = (count: number, noun: string): string => `${grouped(count)} ${nounFor(count, noun)}`;
 
 const en = {
   pictures: "Pictures",
@@ -19,12 +20,12 @@ const en = {
     >,
     sent: (count: number): string => `${grouped(count)} sent`,
     fetched: (count: number): string => `${grouped(count)} fetched`,
-    records: (count: number): string => counted(count, "record"),
+    records: (count: number): string => groupedCount(count, "record"),
     written: (count: number): string => `${grouped(count)} written`,
     deleted: (count: number): string => `${grouped(count)} deleted`,
-    partitions: (count: number): string => counted(count, "partition"),
+    partitions: (count: number): string => groupedCount(count, "partition"),
     offline: (count: number): string => `${grouped(count)} without leader`,
-    members: (count: number): string => counted(count, "member"),
+    members: (count: number): string => groupedCount(count, "member"),
     connected: (count: number): string => (count === 0 ? "not connected" : `${count} connected`),
     noGroup: "no group",
     noCommit: "no commit",
@@ -35,20 +36,20 @@ const en = {
     search: "Search keys, values and headers",
     wholeWord: "Whole word",
     columns: { time: "Time", position: "Partition, offset", key: "Key", value: "Value", headers: "Headers" },
-    total: (count: number): string => `${counted(count, "record")}, newest first.`,
-    found: (count: number): string => `${counted(count, "record")} found, newest first.`,
+    total: (count: number): string => `${groupedCount(count, "record")}, newest first.`,
+    found: (count: number): string => `${groupedCount(count, "record")} found, newest first.`,
     none: "The logs have no such record at this instant.",
     onlyIn: (topics: string[]): string =>
-      `Only in ${topics.length === 1 ? topics[0] : counted(topics.length, "topic")}.`,
+      `Only in ${topics.length === 1 ? topics[0] : groupedCount(topics.length, "topic")}.`,
     deleted: (count: number): string =>
-      `Retention, compaction or DeleteRecords has deleted ${counted(count, "record")}.`,
+      `Retention, compaction or DeleteRecords has deleted ${groupedCount(count, "record")}.`,
     more: "Show older records",
     position: (partition: string, offset: number): string => `${partition}, offset ${offset}`,
     formats: { text: "text", int32: "as int32", int64: "as int64", double: "as double", hex: "hex" } satisfies Record<
       PayloadFormat,
       string
     >,
-    bytes: (count: number): string => counted(count, "byte"),
+    bytes: (count: number): string => groupedCount(count, "byte"),
     schema: (id: number): string => `schema id ${id}`,
     cut: "only the start is shown",
     timestamp: "Timestamp",

@@ -3,6 +3,7 @@
 import type { MarkFacts, MarkTexts } from "../captions.js";
 import type { RecordSpan } from "../engine/index.js";
 import type { Language } from "./language.js";
+import { counted } from "./plural.js";
 import { durationOf, offsets, rangeOffsets } from "./marks.js";
 
 interface CaptionMessages {
@@ -13,7 +14,7 @@ interface CaptionMessages {
   mark: MarkTexts;
 }
 
-const countEn = (count: number): string => (count === 1 ? "1 record" : `${count} records`);
+const countEn = (count: number): string => counted(count, "record");
 
 function recordsEn({ count, record, lastRecord }: MarkFacts): string {
   if (count === 1) return record ? `record ${record}` : "a record";
@@ -59,8 +60,7 @@ const en: CaptionMessages = {
       m.bytes
         ? `${m.who} recovered ${m.partition} up to log end offset ${m.logEndOffset} and removed ${m.bytes} bytes of an incomplete write.`
         : `${m.who} loaded ${m.partition} with log end offset ${m.logEndOffset}.`,
-    "topic-created": (m) =>
-      `${m.who} created a topic with ${m.partitions} ${m.partitions === 1 ? "partition" : "partitions"}.`,
+    "topic-created": (m) => `${m.who} created a topic with ${counted(m.partitions, "partition")}.`,
     "became-leader": (m) => `${m.who} became the leader of ${m.partition} in epoch ${m.leaderEpoch}.`,
     serving: (m) => `${m.who} is ready to serve requests.`,
     "connection-refused": (m) => `${m.who} closed a connection.`,

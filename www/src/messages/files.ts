@@ -2,18 +2,17 @@
 
 import type { DamageKind } from "../engine/index.js";
 import type { Language } from "./language.js";
+import { counted } from "./plural.js";
 
 /** Controllers have it too. */
 const METADATA_LOG = "__cluster_metadata-0";
-
-const plural = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
 
 const en = {
   replica: "Partition directory",
   onNode: (name: string, id: number): string => `${name} on ${name === METADATA_LOG ? "node" : "broker"} ${id}`,
   ownFiles: "Your files",
   file: "File",
-  allFiles: (count: number): string => plural(count, "file"),
+  allFiles: (count: number): string => counted(count, "file"),
   findBy: "Look up by",
   find: { offset: "Find offset", timestamp: "Find timestamp" },
   open: "Open files…",
@@ -26,14 +25,14 @@ const en = {
   noPartitions: "No broker has a partition yet.",
   noSegments: "This directory has no segments.",
 
-  summary: (segments: number, size: string): string => `${plural(segments, "segment")}, ${size}.`,
+  summary: (segments: number, size: string): string => `${counted(segments, "segment")}, ${size}.`,
   summaryUnflushed: (segments: number, size: string, unflushed: string): string =>
-    `${plural(segments, "segment")}, ${size}, of which ${unflushed} ${unflushed === "1 B" ? "is" : "are"} not flushed.`,
+    `${counted(segments, "segment")}, ${size}, of which ${unflushed} ${unflushed === "1 B" ? "is" : "are"} not flushed.`,
   summaryTruncated: (segments: number, size: string, truncated: string): string =>
-    `${plural(segments, "segment")}, ${size}. When the broker started, it truncated ${truncated} after the last valid batch.`,
+    `${counted(segments, "segment")}, ${size}. When the broker started, it truncated ${truncated} after the last valid batch.`,
   truncated: (size: string): string => `✕ ${size} truncated`,
-  otherSegments: (count: number): string => `${plural(count, "more segment")} in the file list`,
-  otherBatches: (count: number): string => plural(count, "more batch", "more batches"),
+  otherSegments: (count: number): string => `${counted(count, "more segment")} in the file list`,
+  otherBatches: (count: number): string => counted(count, "more batch", "more batches"),
   active: "active",
   deleted: "deleted",
   empty: "empty",
@@ -74,7 +73,7 @@ const en = {
     noTimeEntry: "no entry",
     entry: (offset: number, position: number): string => `offset ${offset} → byte ${position}`,
     noEntry: "no entry → byte 0",
-    found: (scanned: number, offset: number): string => `${plural(scanned, "batch", "batches")} → offset ${offset}`,
+    found: (scanned: number, offset: number): string => `${counted(scanned, "batch", "batches")} → offset ${offset}`,
     missing: {
       offset: (value: number): string => `Offset ${value} is outside these segments.`,
       timestamp: (value: number): string => `No record has a timestamp of ${value} or later.`,

@@ -2,6 +2,7 @@
 
 import type { Finding } from "../engine/index.js";
 import type { Language } from "./language.js";
+import { counted } from "./plural.js";
 
 interface Facts extends Pick<Finding, "count" | "offset" | "cause" | "transactionalId" | "error"> {
   client: string;
@@ -11,8 +12,6 @@ interface Facts extends Pick<Finding, "count" | "offset" | "cause" | "transactio
 }
 
 type Texts = Record<Finding["kind"], (facts: Facts) => { title: string; evidence: string; advice: string }>;
-
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 /** The limit that made the findings incomplete. */
 function limitOf(cause: Facts["cause"]): Record<Language, { evidence: string; advice: string }> {

@@ -1,6 +1,7 @@
 // The text of the live view and of a report.
 
 import type { Language } from "./language.js";
+import { counted } from "./plural.js";
 
 const en = {
   title: { live: "Live cluster", report: "Report" },
@@ -70,7 +71,7 @@ const en = {
     any: "any",
     more: "More conditions",
     inject: "Inject",
-    hits: (count: number): string => `${count} ${count === 1 ? "hit" : "hits"}`,
+    hits: (count: number): string => counted(count, "hit"),
     active: "active",
     inactive: "ended",
     cancel: "Cancel",

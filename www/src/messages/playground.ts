@@ -1,6 +1,7 @@
 // The text of the playground.
 
 import type { Language } from "./language.js";
+import { counted } from "./plural.js";
 
 const en = {
   loading: "Starting the cluster…",
@@ -98,7 +99,7 @@ const en = {
     implicit: "Accept implicitly",
   },
   streamingEvery: (ms: number): string => `a record every ${ms} ms`,
-  streaming: (perSecond: number): string => `${perSecond} ${perSecond === 1 ? "record" : "records"} a second`,
+  streaming: (perSecond: number): string => `${counted(perSecond, "record")} a second`,
   perRecord: (ms: number): string => `${ms} ms per record`,
   send: "Send",
   add: "Add",
@@ -147,7 +148,7 @@ const en = {
   noHistory: "Your actions will be listed here.",
   historyHint: "Choose an action to go back to it. Acting in the past starts a new branch.",
   branches: "Branches",
-  branch: (actions: number, last: string): string => `${last} (${actions} ${actions === 1 ? "action" : "actions"})`,
+  branch: (actions: number, last: string): string => `${last} (${counted(actions, "action")})`,
   charts: {
     throughput: "Records a second",
     produced: "produced",

@@ -1,14 +1,14 @@
 // The text of a record's details.
 
 import type { Language } from "./language.js";
+import { counted } from "./plural.js";
 
 const en = {
   key: "Key",
   position: "Position",
   offsetIn: (offset: number, partition: string): string => `${partition}, offset ${offset}`,
   batch: "Batch",
-  batchSize: (records: number, bytes: number): string =>
-    `${records} ${records === 1 ? "record" : "records"}, ${bytes} bytes`,
+  batchSize: (records: number, bytes: number): string => `${counted(records, "record")}, ${bytes} bytes`,
   producer: "Producer",
   sequence: (sequence: number): string => `sequence ${sequence}`,
   bytes: "Show the bytes",

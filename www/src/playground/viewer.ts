@@ -76,12 +76,14 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   readonly #motion = new Motion();
   readonly #rate = new RecordRate();
   #continuous = false;
+  /** In the last render. */
+  #shown: ShownPart | undefined;
 
   static override styles: CSSResultGroup = [shared, frameStyles, clusterStyles, playgroundStyles];
 
   protected abstract get run(): Run | undefined;
 
-  protected abstract parts(run: Run, scene: Scene): Parts;
+  protected abstract parts(run: Run, scene: Scene, shown: ShownPart): Parts;
 
   constructor() {
     super();
@@ -116,7 +118,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     if (run) this.#reportFailedAction(run);
     if (isUrgent || !continuous || !run?.playing) return this.requestUpdate();
     // Reading a large scene and laying it out each take most of a frame. The drawer keeps the scene until the next one.
-    this.#draw(run);
+    this.#draw(run, this.shownPart(run));
     requestAnimationFrame(() => this.requestUpdate());
   }
 
@@ -136,8 +138,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     return { topics: run.controls.topics.some(({ name }) => name === this.shownTopic) ? [this.shownTopic] : [] };
   }
 
-  #draw(run: Run): Drawing {
-    const { topics, cards } = this.shownPart(run);
+  #draw(run: Run, { topics, cards }: ShownPart): Drawing {
     return this.drawer.draw(run, this.#room.space, { topics, cards });
   }
 
@@ -271,14 +272,15 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   protected renderRun(run: Run): TemplateResult {
     const { language } = this;
     const lab = labMessages[language];
-    const drawing = this.#draw(run);
+    const shown = (this.#shown = this.shownPart(run));
+    const drawing = this.#draw(run, shown);
     const { scene } = drawing;
     if (run.playing) this.#rate.sample(scene.totals);
     else this.#rate.reset();
     const [{ panel, enlarged, fold }, isBusy] = [this, this.#rate.isHigh];
-    const parts = this.parts(run, scene);
+    const parts = this.parts(run, scene, shown);
     // The totals cover the whole cluster, so a part of it has none.
-    const { scope } = this.shownPart(run);
+    const { scope } = shown;
     const notice = messageOf(run.problem ?? this.notice, language);
     const body = html`
       ${parts.bars}
@@ -331,7 +333,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const { nodes, clients, topics } = run.controls;
     const realClients = run.state.timeline.lanes.filter(({ real }) => real);
     const counts = [nodes, clients, realClients].map(({ length }) => length);
-    const shown = JSON.stringify(this.shownPart(run));
+    const shown = JSON.stringify(this.#shown);
     this.#room.measure([...counts, shown, ...topics.map((t) => t.partitions)].join(), this.drawer, shown);
     this.#motion.follow(this.renderRoot, this.#continuous && run.speed <= 1 && !this.#rate.isHigh);
   }

@@ -1,10 +1,10 @@
 //! `steplog lab`: serves the site, runs the page's scenarios on real processes, and with `--listen` serves a cluster.
 
 use std::convert::Infallible;
-use std::io::Write;
+use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
-use super::{Outcome, print, topics};
+use super::{BIND_ADVICE, Outcome, print, topics};
 use crate::gateway::AddressOptions;
 use crate::native::lab::LabServer;
 use crate::native::lab::live::{BROKERS, Host, start_cluster};
@@ -89,7 +89,10 @@ fn start_brokers(addresses: &AddressOptions, set: &[String], topics: Vec<NewTopi
     let config = set.iter().map(|argument| split_argument(argument)).collect::<Result<_, _>>();
     let cluster = start_cluster(config.map_err(Outcome::wrong)?, topics).map_err(Outcome::Wrong)?;
     Host::listen(cluster, clients).map_err(|(address, error)| {
-        let advice = "Choose another port with --listen PORT, or free ones with --listen 0.";
+        let advice = match error.kind() {
+            ErrorKind::AddrNotAvailable => BIND_ADVICE,
+            _ => "Choose another port with --listen PORT, or free ones with --listen 0.",
+        };
         let place = if addresses.bind.is_some() { address.to_string() } else { format!("port {}", address.port) };
         Outcome::Failed(format!("cannot listen on {place}: {error}. {advice}"))
     })

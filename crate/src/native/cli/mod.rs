@@ -40,6 +40,8 @@ use crate::pasted::note_on_arguments;
 use crate::tools::{AbsentTool, ToolKind, script_name};
 use crate::view::output::{ExitStatus, Output};
 
+const BIND_ADVICE: &str = "--bind must be an address of this machine.";
+
 /// How a command ended. Scripts rely on the exit codes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Outcome {

@@ -26,9 +26,9 @@ use tokio::sync::Semaphore;
 
 use self::runs::Runs;
 use super::listener::Listener;
-use super::nodes;
 use super::os::StopSignals;
 use super::server_settings::sockets_max;
+use crate::gateway::LOOPBACK;
 use crate::message::{Language, message};
 
 type Response = hyper::Response<Full<Bytes>>;
@@ -55,7 +55,7 @@ impl LabServer {
         watched: Option<PathBuf>,
         live: Option<live::Endpoints>,
     ) -> io::Result<(LabServer, Listener)> {
-        let listener = Listener::bind(nodes::HOST, port)?;
+        let listener = Listener::bind(LOOPBACK, port)?;
         let mut token = [0; 18];
         getrandom::fill(&mut token).map_err(|error| io::Error::other(error.to_string()))?;
         let (port, token) = (listener.port, BASE64_URL_SAFE_NO_PAD.encode(token));

@@ -11,5 +11,5 @@ pub mod topology;
 pub mod wait;
 
 pub use directory::TemporaryDirectory;
-pub use ports::{HOST, Ports, choose_port};
+pub use ports::{Ports, choose_port};
 pub use process::{NodeProcess, ProcessEvent};

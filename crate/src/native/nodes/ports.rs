@@ -4,12 +4,10 @@ use std::collections::BTreeMap;
 use std::io;
 
 use crate::experiment::Role;
-use crate::gateway::ClientAddresses;
+use crate::gateway::{ClientAddresses, LOOPBACK};
 use crate::native::listener::BoundPort;
 use crate::native::shell::Routes;
 use crate::node::Address;
-
-pub const HOST: &str = "127.0.0.1";
 
 /// One reserved port per listener.
 ///
@@ -80,7 +78,7 @@ impl Ports {
 }
 
 fn bound_host(clients: &ClientAddresses, role: Role) -> String {
-    if role == Role::Broker { clients.bound_host() } else { HOST.to_owned() }
+    if role == Role::Broker { clients.bound_host.clone() } else { LOOPBACK.to_owned() }
 }
 
 /// Replaces port 0 with a free port, reserved as in [`Ports`] until the result is dropped. An address that cannot be
@@ -100,7 +98,7 @@ mod tests {
     #[test]
     fn a_reserved_port_refuses_connections_and_can_be_listened_on_repeatedly() {
         let ports = Ports::reserve(&[(1, Role::Broker)], None).unwrap();
-        let address = (HOST, ports.address(1, Role::Broker).port);
+        let address = (LOOPBACK, ports.address(1, Role::Broker).port);
         for _ in 0..2 {
             assert_eq!(TcpStream::connect(address).unwrap_err().kind(), io::ErrorKind::ConnectionRefused);
             let node = TcpListener::bind(address).unwrap();
@@ -114,12 +112,12 @@ mod tests {
         let listeners = [(1, Role::Broker), (1, Role::Controller)];
         // The port after a free one may be in use, so try several.
         let ports = (0..100).find_map(|_| {
-            let first = TcpListener::bind((HOST, 0)).unwrap().local_addr().unwrap().port();
+            let first = TcpListener::bind((LOOPBACK, 0)).unwrap().local_addr().unwrap().port();
             Some((first, Ports::reserve(&listeners, Some(first)).ok()?))
         });
         let (first, ports) = ports.unwrap();
         assert_eq!(ports.address(1, Role::Controller).port, first + 1);
-        let _taken = TcpListener::bind((HOST, first + 1)).unwrap();
+        let _taken = TcpListener::bind((LOOPBACK, first + 1)).unwrap();
         assert_eq!(Ports::reserve(&listeners, Some(first)).unwrap_err().0.port, first + 1);
     }
 }

@@ -26,9 +26,9 @@ pub use self::cut_links::CutLinks;
 use self::in_flight::InFlight;
 pub use self::interception::Interception;
 use crate::experiment::{Direction, Experiment, FaultKind, FrameFault, Party, Role};
+use crate::gateway::LOOPBACK;
 use crate::intercept::Action;
 use crate::native::listener::Listener;
-use crate::native::nodes::HOST;
 use crate::native::shell::{Clock, Routes};
 use crate::node::{Address, Instant};
 
@@ -107,8 +107,8 @@ impl Proxies {
         let mut routes: BTreeMap<Party, Routes> = BTreeMap::new();
         for (client, node, listener) in links {
             let Some(target) = address(node, listener) else { continue };
-            let socket = Listener::bind(HOST, 0)?;
-            let proxy = Address { host: HOST.to_owned(), port: socket.port };
+            let socket = Listener::bind(LOOPBACK, 0)?;
+            let proxy = Address { host: LOOPBACK.to_owned(), port: socket.port };
             routes.entry(client.clone()).or_default().insert(target.clone(), proxy);
             let (injector, cut_links) = (Rc::clone(&injector), Rc::clone(&cut_links));
             let target = Target { address: target, request_bytes_max: REQUEST_BYTES_MAX };

@@ -7,27 +7,18 @@ use crate::broker::PartitionEnds;
 use crate::controller::PartitionRegistration;
 use crate::disk::read_file;
 use crate::log::{LOG_SUFFIX, log_directory_name, segment_file};
-use crate::sim::{Events, ProcessId};
-use crate::view::story::sent_bytes;
-use crate::view::{FrameRow, FrameSource, Inspected, inspect, why};
-use crate::wire::RequestFrame;
-use crate::wire::frame::without_prefix;
-
-/// A frame with its size prefix.
-pub(super) fn frame_bytes(frame: &FrameRow, events: &dyn Events) -> Option<Bytes> {
-    let FrameSource::Written { bytes, .. } = frame.source else { return None };
-    sent_bytes(events.get(bytes.event)?, bytes)
-}
+use crate::sim::ProcessId;
+use crate::view::{FrameRow, Inspected, inspect, why};
 
 impl Run {
     /// The bytes of one of the story's frames, with their fields.
     pub fn frame(&self, index: usize) -> Option<Inspected> {
         let frame = self.story().frame(index)?;
-        Some(inspect::frame(frame_bytes(frame, &self.recording)?, frame))
+        Some(inspect::frame(frame.sent_bytes(&self.recording)?, frame))
     }
 
-    pub(in crate::view) fn request(&self, frame: &FrameRow) -> Option<RequestFrame> {
-        RequestFrame::new(without_prefix(&frame_bytes(frame, &self.recording)?)).ok()
+    pub(in crate::view) fn payload(&self, frame: &FrameRow) -> Option<Bytes> {
+        frame.payload(&self.recording)
     }
 
     /// The active segment of a shown partition on its leader's disk at the position.

@@ -8,7 +8,6 @@
 //! those two lanes with that API that was sent in this microsecond.
 
 use super::Run;
-use super::details::frame_bytes;
 use crate::ordered::BTreeMap;
 use crate::sim::{Events, WriteId};
 use crate::view::{FrameKind, FrameRow, Story};
@@ -76,8 +75,7 @@ impl FrameNames {
 
 /// `None` if the request lists no partition.
 fn fetch_subject(frame: &FrameRow, events: &dyn Events) -> Option<String> {
-    let bytes = frame_bytes(frame, events)?;
-    let request: FetchRequest = RequestFrame::new(bytes.slice(4.min(bytes.len())..)).ok()?.read()?;
+    let request: FetchRequest = RequestFrame::new(frame.payload(events)?).ok()?.read()?;
     if request.topics.first()?.topic_id == Uuid::METADATA_TOPIC {
         return Some("_metadata".to_owned());
     }

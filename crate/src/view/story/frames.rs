@@ -66,6 +66,17 @@ impl FrameRow {
             FrameSource::Control => None,
         }
     }
+
+    /// With the size prefix.
+    pub(in crate::view) fn sent_bytes(&self, events: &dyn Events) -> Option<Bytes> {
+        let FrameSource::Written { bytes, .. } = self.source else { return None };
+        sent_bytes(events.get(bytes.event)?, bytes)
+    }
+
+    /// Without the size prefix.
+    pub(in crate::view) fn payload(&self, events: &dyn Events) -> Option<Bytes> {
+        Some(without_prefix(&self.sent_bytes(events)?))
+    }
 }
 
 pub(in crate::view) const IN_FLIGHT: u8 = 0;

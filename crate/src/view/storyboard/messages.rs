@@ -13,9 +13,8 @@ use crate::sorting::SharedSort;
 use crate::view::observer::history::Send;
 use crate::view::observer::{display_text, value_text};
 use crate::view::share_frames::ShareRecords;
-use crate::view::story::{DELIVERED, sent_bytes};
-use crate::view::{FrameKind, FrameRow, FrameSource, Mark, MarkKind, RecordView};
-use crate::wire::frame::without_prefix;
+use crate::view::story::DELIVERED;
+use crate::view::{FrameKind, FrameRow, Mark, MarkKind, RecordView};
 use crate::wire::{ApiKey, ErrorCode, tree};
 
 /// A message lists its first records, and counts the others.
@@ -241,9 +240,7 @@ fn produced(events: &StepEvents<'_>, frame: &FrameRow) -> Vec<usize> {
 }
 
 fn error_of(events: &StepEvents<'_>, response: &FrameRow) -> Option<ErrorCode> {
-    let FrameSource::Written { bytes: write, .. } = response.source else { return None };
-    let bytes = sent_bytes(events.run.event(write.event.ordinal)?, write)?;
-    tree::response(&without_prefix(&bytes), ApiKey(response.api_key), response.api_version).0.errors().next()
+    tree::response(&events.run.payload(response)?, ApiKey(response.api_key), response.api_version).0.errors().next()
 }
 
 /// The messages of these events. Each round is placed where its first message arrives.

@@ -2,6 +2,7 @@
 
 import type { Finding } from "../../cluster/types.js";
 import { noFindings } from "../../messages/findings.js";
+import { counted } from "../../messages/plural.js";
 import { UsageError, didYouMean } from "../command.js";
 import type { Fault, Kind } from "./fault.js";
 import { planFaults, writes } from "./plan.js";
@@ -38,8 +39,6 @@ interface Tried {
   verdict: Verdict;
   isChecked: boolean;
 }
-
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 export async function runSweep(sweep: Sweep, print: Print): Promise<Summary> {
   const runs: Verdict[] = [];

@@ -11,8 +11,7 @@ type Text = ApplicationMessages["records"];
 
 /** On one line. */
 export function payloadLabel(payload: Payload | undefined): string {
-  if (!payload) return "null";
-  return `${payload.schemaId === undefined ? "" : `#${payload.schemaId} `}${payload.text}${payload.isCut ? "…" : ""}`;
+  return payload ? `${payload.label}${payload.isCut ? "…" : ""}` : "null";
 }
 
 function payloadBlock(payload: Payload | undefined, text: Text): TemplateResult {

@@ -9,6 +9,7 @@ use crate::broker::ServerConfig;
 use crate::config::properties;
 use crate::experiment::Role;
 use crate::gateway::ClientAddresses;
+use crate::native::cli::BIND_ADVICE;
 use crate::native::nodes::Ports;
 use crate::native::nodes::topology::{MANAGED_KEYS, Roles, keys, listeners, with_role};
 use crate::native::server_settings::{Sources, UnknownKey};
@@ -29,6 +30,7 @@ pub fn ports(roles: &Roles, clients: ClientAddresses, has_proxy: bool) -> Result
             io::ErrorKind::AddrInUse => {
                 "the port is in use. Choose another --port, or omit it to use free ports.".to_owned()
             }
+            io::ErrorKind::AddrNotAvailable => format!("{error}. {BIND_ADVICE}"),
             _ => error.to_string(),
         };
         Outcome::Failed(format!("cannot listen on {address}: {why}"))

@@ -90,10 +90,10 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
 
 async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
     let Arguments { brokers, controllers, memory, mut topics, directory, links, port, log, until_eof, .. } = arguments;
+    // Only the proxy leaves loopback, so replication never depends on the advertised addresses.
+    let intercept = arguments.intercept || arguments.bind.is_some() || arguments.advertise.is_some();
     let addresses = AddressOptions { port, bind: arguments.bind, advertise: arguments.advertise };
     let addresses = addresses.check(brokers, ["--port", "--bind", "--advertise"]).map_err(Outcome::Wrong)?;
-    // Only the proxy leaves loopback, so replication never depends on the advertised addresses.
-    let intercept = arguments.intercept || addresses.is_custom();
     let timeouts = topology::FAST_FAILOVER.iter().filter(|_| arguments.fast_failover);
     let timeouts = timeouts.map(|(key, value)| format!("{key}={value}"));
     let set: Vec<String> = timeouts.chain(arguments.set).chain(arguments.memory_limit.setting()).collect();
