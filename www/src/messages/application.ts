@@ -12,7 +12,7 @@ const en = {
   flow: {
     tab: "Flow",
     brokers: "Brokers",
-    hint: "Point at a producer, topic or group to see its links, or select it to see it alone. Rates are records per second, over the last 5 s.",
+    hint: "Select a box to see it alone. Rates are records per second, over the last 5 s.",
     columns: { producers: "Producers", topics: "Topics", consumers: "Groups and consumers" },
     kinds: { producer: "Producer", topic: "Topic", group: "Group", consumer: "Consumer" } satisfies Record<
       FlowKind | "topic",
@@ -68,7 +68,7 @@ const zh: ApplicationMessages = {
   flow: {
     tab: "数据流",
     brokers: "Broker",
-    hint: "指向生产者、topic 或消费组可突出它的连线，点击可单独查看。速率是最近 5 秒内平均每秒的消息数。",
+    hint: "点击方框可单独查看。速率是最近 5 秒内平均每秒的消息数。",
     columns: { producers: "生产者", topics: "Topic", consumers: "消费组与消费者" },
     kinds: { producer: "生产者", topic: "Topic", group: "消费组", consumer: "消费者" },
     sent: (count) => `已发送 ${grouped(count)}`,

@@ -124,5 +124,8 @@ export const flowStyles = css`
     .short-name {
       flex-wrap: wrap;
     }
+    .short-name > :last-child {
+      white-space: normal;
+    }
   }
 `;
