@@ -1,7 +1,7 @@
 // Builds the npm package's files into dist, from the bundled site. docs/reference/npm.md lists them.
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { type InputOptions, type OutputOptions, rolldown } from "rolldown";
+import { type InputOptions, type OutputOptions, type Plugin, rolldown } from "rolldown";
 
 import { withoutLinks } from "../src/site/optional-links.js";
 import { writeBundlerEntry } from "./bundler-entry.js";
@@ -32,6 +32,19 @@ const FOR_NODE: InputOptions = {
       TextEncoder: ["node:util", "TextEncoder"],
       URL: ["node:url", "URL"],
     },
+  },
+};
+
+/**
+ * wasm-bindgen gives each class a `Symbol.dispose` and a finalizer, in statements that keep an unused class in a bundle.
+ * `createCluster` needs none of the page's classes, and nothing of ours calls `Symbol.dispose`.
+ */
+const removableClasses: Plugin = {
+  name: "removable-classes",
+  transform: {
+    filter: { id: /[\\/]pkg[\\/]steplog\.js$/ },
+    handler: (code) =>
+      code.replace(/^if \(Symbol\.dispose\) .*$/gm, "").replaceAll("new FinalizationRegistry(", "/* @__PURE__ */ $&"),
   },
 };
 
@@ -76,6 +89,7 @@ async function bundle(options: InputOptions, output: OutputOptions = {}): Promis
     tsconfig: join(www, "tsconfig.json"),
     moduleTypes: { ".toml": "text" },
     plugins: [
+      removableClasses,
       {
         name: "packaged-wasm",
         renderChunk: (code) =>

@@ -1,7 +1,7 @@
 // What a cluster with `record` has recorded and found.
 
 import type { EmbeddedCluster } from "../engine/cluster.js";
-import { describeFinding } from "../messages/findings.js";
+import { describeFinding, englishFindingMessages } from "../messages/findings.js";
 import type { Recording } from "../report/write.js";
 import type { Finding } from "./types.js";
 
@@ -28,7 +28,7 @@ export interface Examination {
 export function examine(engine: EmbeddedCluster): Examination {
   const result: Examination = { findings: [], incomplete: undefined };
   for (const finding of engine.findings()) {
-    const text = describeFinding(finding, "en");
+    const text = describeFinding(finding, englishFindingMessages);
     if (finding.kind === "incomplete") result.incomplete = `${result.incomplete ?? `${text.title}.`} ${text.detail}`;
     else
       result.findings.push({

@@ -5,7 +5,7 @@ import { html, nothing, type TemplateResult } from "lit";
 import type { Finding } from "../engine/index.js";
 import { seconds } from "../format.js";
 import { raises } from "../lab/commands.js";
-import { describeFinding, inReadingOrder, noFindings, severityLabel } from "../messages/findings.js";
+import { describeFinding, findingMessages, inReadingOrder, noFindings, severityLabel } from "../messages/findings.js";
 import type { Language } from "../messages/language.js";
 import { liveMessages } from "../messages/live.js";
 import type { RunNote } from "../report/summary.js";
@@ -20,7 +20,7 @@ export function findingsPanel(
   const text = liveMessages[language].findings;
   const row = (finding: Finding): TemplateResult => {
     const { kind, us } = finding;
-    const { title, detail, lesson } = describeFinding(finding, language);
+    const { title, detail, lesson } = describeFinding(finding, findingMessages[language]);
     return html`<li class="finding" data-kind=${kind} aria-current=${us === state.position.us}>
       <button title=${text.seek} @click=${raises({ do: "seek", us })}>
         <b>${title}</b> <time>${seconds(us)}</time>

@@ -13,6 +13,14 @@ interface Facts extends Pick<Finding, "count" | "offset" | "cause" | "transactio
 
 type Texts = Record<Finding["kind"], (facts: Facts) => { title: string; evidence: string; advice: string }>;
 
+interface FindingMessages {
+  texts: Texts;
+  /** Stands for an empty client id. */
+  unnamed: string;
+  /** Between two sentences. */
+  space: string;
+}
+
 /** The limit that made the findings incomplete. */
 function limitOf(cause: Facts["cause"]): Record<Language, { evidence: string; advice: string }> {
   switch (cause) {
@@ -248,8 +256,11 @@ const zh: Texts = {
   incomplete: ({ cause }) => ({ title: "检查不完整", ...limitOf(cause).zh }),
 };
 
-const languages = {
-  en: { texts: en, unnamed: "(no client.id)", space: " " },
+/** `createCluster` uses only these, so that a bundler can leave the others out. */
+export const englishFindingMessages: FindingMessages = { texts: en, unnamed: "(no client.id)", space: " " };
+
+export const findingMessages: Record<Language, FindingMessages> = {
+  en: englishFindingMessages,
   zh: { texts: zh, unnamed: "（无 client.id）", space: "" },
 };
 
@@ -276,9 +287,8 @@ function lessonOf({ kind, cause }: Finding): string {
 /** `detail` says what the frames show and what to change. `lesson` is the name of an experiment, or empty. */
 export function describeFinding(
   finding: Finding,
-  language: Language,
+  { texts, unnamed, space }: FindingMessages,
 ): { title: string; detail: string; lesson: string } {
-  const { texts, unnamed, space } = languages[language];
   const { kind, client, group, partition } = finding;
   const name = partition ? `${partition.topic}-${partition.partition}` : "";
   const { title, evidence, advice } = texts[kind]({

@@ -3,7 +3,14 @@
 import type { Finding } from "../engine/index.js";
 import { escape } from "../escape-html.js";
 import { seconds } from "../format.js";
-import { describeFinding, findingsHeading, inReadingOrder, noFindings, severityLabel } from "../messages/findings.js";
+import {
+  describeFinding,
+  findingMessages,
+  findingsHeading,
+  inReadingOrder,
+  noFindings,
+  severityLabel,
+} from "../messages/findings.js";
 import type { Language } from "../messages/language.js";
 import { liveMessages } from "../messages/live.js";
 
@@ -17,7 +24,7 @@ export interface RunNote {
 export function summaryHtml(title: string, findings: Finding[], note: RunNote | undefined, language: Language): string {
   const text = liveMessages[language];
   const items = inReadingOrder(findings).map((finding) => {
-    const { title, detail } = describeFinding(finding, language);
+    const { title, detail } = describeFinding(finding, findingMessages[language]);
     return `<li><b>${escape(title)}</b> <time>${seconds(finding.us)}</time><p><i>${severityLabel(finding, language)}</i> ${escape(detail)}</p></li>`;
   });
   return `<main id="summary">
