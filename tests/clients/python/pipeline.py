@@ -39,7 +39,10 @@ def confluent_kafka():
         producer.send_offsets_to_transaction(offsets, consumer.consumer_group_metadata())
 
     config = {key.replace("_", "."): value for key, value in CONSUMER.items()}
-    producer = Producer({"bootstrap.servers": bootstrap, "transactional.id": transactional_id})
+    # librdkafka caches the group's coordinator for three such intervals. If that broker has left the metadata since,
+    # send_offsets_to_transaction hangs without sending a request (confluentinc/librdkafka#5511).
+    refresh = {"topic.metadata.refresh.interval.ms": 500}
+    producer = Producer({"bootstrap.servers": bootstrap, "transactional.id": transactional_id, **refresh})
     with closing(Consumer({**config, "group.protocol": protocol})) as consumer:
         consumer.subscribe([source])
         serve(copy, producer)
