@@ -307,6 +307,25 @@ test("an application opens on its flow, and one order is followed across its top
   await expect(page.getByRole("dialog")).toContainText(`to ${retries}-0 at offset 0`);
 });
 
+test("an opened record stays in view when the pause brings newer ones into the table", async ({ page, live }) => {
+  const rows = page.locator("step-records .row");
+  await live.send("shop", "first");
+  await page.setViewportSize(PHONE);
+  await page.goto(live.url);
+  await tab(page, "Records").click();
+  await expect(rows).toHaveCount(1);
+  // A press keeps the rows in place for a second.
+  await rows.evaluate((row) => setInterval(() => row.dispatchEvent(new Event("pointerdown", { bubbles: true })), 50));
+  const producer = live.client("shop").producer();
+  await producer.connect();
+  const messages = Array.from({ length: 40 }, () => ({ value: "newer" }));
+  await producer.send({ topic: "orders", messages }).finally(() => producer.disconnect());
+  await expect(page.locator(".counters")).toContainText("41 acknowledged");
+  await rows.filter({ hasText: "first" }).click();
+  await expect(rows).toHaveCount(41);
+  await expect(page.locator("step-records .content")).toBeInViewport();
+});
+
 test("a wrong token and a refused fault are explained, in Chinese on a phone", async ({ page, live, errors }) => {
   await page.setViewportSize(PHONE);
   await page.goto(`${live.url.replace(/token=\w/, "token=-")}&lang=zh`);

@@ -134,6 +134,7 @@ export class StepFlow extends LitElement {
 
   #node({ kind, name }: NodeId, { facts, pills, details, lag }: NodeContent): TemplateResult {
     const [point, leave] = [() => (this.pointed = { kind, name }), () => (this.pointed = undefined)];
+    const notes = facts.map((fact, index) => html`<span>${fact}${index < facts.length - 1 ? " ·" : ""}</span> `);
     return html`<li>
       <button
         class="node ${kind}"
@@ -145,7 +146,7 @@ export class StepFlow extends LitElement {
         @blur=${leave}
       >
         <span class="title"><b>${shortName(name, NAME_END_CHARACTERS)}</b> ${lag}</span>
-        <span class="facts"><span class="note">${facts.join(" · ")}</span> ${pills}</span>
+        <span class="facts"><span class="note">${notes}</span> ${pills}</span>
       </button>
     </li>`;
   }

@@ -76,6 +76,9 @@ export const flowStyles = css`
     font-variant-numeric: tabular-nums;
     overflow-wrap: anywhere;
   }
+  .note > span {
+    display: inline-block;
+  }
   .links {
     position: relative;
     grid-row: span 2;

@@ -44,6 +44,7 @@ export class StepRecords extends LitElement {
 
   #table: RecordTable = { rows: [], matches: 0, deleted: 0 };
   #read = { query: "", event: -1, nextMs: 0 };
+  #scrollsToOpened = false;
   #typing: ReturnType<typeof setTimeout> | undefined;
 
   static override styles = [shared, recordsStyles];
@@ -67,6 +68,14 @@ export class StepRecords extends LitElement {
       this.#table.rows.push(whole);
     const nextMs = start + Math.max(REFRESH_MS, (performance.now() - start) / WORK_SHARE);
     this.#read = { query: JSON.stringify(query), event: position.event, nextMs };
+  }
+
+  /** The pause that follows a click can add rows above the opened one, so scrolling waits for it. */
+  protected override updated(): void {
+    if (!this.#scrollsToOpened || this.playing) return;
+    this.#scrollsToOpened = false;
+    for (const part of [".content", ".row:has(+ .content)"])
+      this.renderRoot.querySelector(part)?.scrollIntoView({ block: "nearest" });
   }
 
   #whole({ partition: { topic, partition }, offset }: RecordRow): RecordRow | undefined {
@@ -159,11 +168,8 @@ export class StepRecords extends LitElement {
   #toggle(row: RecordRow | undefined): void {
     if (!this.shouldUpdate()) return;
     this.opened = row && this.#whole(row);
+    this.#scrollsToOpened = true;
     if (row && this.playing) command(this, { do: "play-or-pause" });
-    void this.updateComplete.then(() => {
-      for (const part of [".content", ".row:has(+ .content)"])
-        this.renderRoot.querySelector(part)?.scrollIntoView({ block: "nearest" });
-    });
   }
 
   #find(key: string): void {
