@@ -71,6 +71,20 @@ Object.entries(SERVERS).forEach(([name, [program, ...args]], index) => {
     expect(await server.ended).toMatchObject({ status: 1 });
     expect(server.output.stderr).toContain("--bind must be an address of this machine.");
   });
+
+  test(`${name} does not blame --bind for a port in use`, async () => {
+    const other = createServer();
+    await once(other.listen(0, "127.0.0.1"), "listening");
+    try {
+      const port = String(portOf(other));
+      const server = start(newDirectory(), program, ...args, port, "--bind=127.0.0.1");
+      expect(await server.ended).toMatchObject({ status: 1 });
+      expect(server.output.stderr).toMatch(/in use/i);
+      expect(server.output.stderr).not.toContain("--bind");
+    } finally {
+      other.close();
+    }
+  });
 });
 
 test("every run of a sweep serves its command through a proxy", async () => {

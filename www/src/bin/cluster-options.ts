@@ -77,8 +77,11 @@ export async function listeningCluster(
     return cluster;
   } catch (cause) {
     await cluster.close();
-    const bindAdvice = addresses.bind === undefined ? "" : "--bind must be an address of this machine. ";
-    throw new Error(`${messageOf(cause)}\n${bindAdvice}${advice}`.trim(), { cause });
+    const isForeignAddress = (cause as NodeJS.ErrnoException).code === "EADDRNOTAVAIL";
+    throw new Error(
+      `${messageOf(cause)}\n${isForeignAddress ? "--bind must be an address of this machine." : advice}`.trim(),
+      { cause },
+    );
   }
 }
 
