@@ -32,8 +32,8 @@ pub(crate) struct Payload {
     pub format: PayloadFormat,
     /// Of the bytes after the schema id.
     pub text: String,
-    /// The text after its schema id, as in `#7 0x0c6f`.
-    pub label: String,
+    /// What comes before the text on one line: a schema id, as in `#7 0x0c6f`, or nothing.
+    pub prefix: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub schema_id: Option<u32>,
     pub bytes: usize,
@@ -75,7 +75,7 @@ impl Payload {
     /// The text stands for at most `bytes_max` bytes.
     pub fn new(bytes: &[u8], bytes_max: usize) -> Payload {
         if let Some((format, text)) = as_number(bytes).filter(|_| as_text(bytes, bytes_max).is_none()) {
-            return Payload { format, label: text.clone(), text, schema_id: None, bytes: bytes.len(), is_cut: false };
+            return Payload { format, text, prefix: String::new(), schema_id: None, bytes: bytes.len(), is_cut: false };
         }
         let schema_id = schema_id(bytes);
         let body = &bytes[schema_id.map_or(0, |_| SCHEMA_PREFIX_BYTES)..];
@@ -87,8 +87,13 @@ impl Payload {
                 (PayloadFormat::Hex, hex)
             }
         };
-        let label = schema_id.map_or_else(|| text.clone(), |id| format!("#{id} {text}"));
-        Payload { format, text, label, schema_id, bytes: bytes.len(), is_cut: body.len() > bytes_max }
+        let prefix = schema_id.map(|id| format!("#{id} ")).unwrap_or_default();
+        Payload { format, text, prefix, schema_id, bytes: bytes.len(), is_cut: body.len() > bytes_max }
+    }
+
+    pub fn into_label(mut self) -> String {
+        self.text.insert_str(0, &self.prefix);
+        self.text
     }
 }
 
@@ -98,7 +103,7 @@ mod tests {
 
     #[test]
     fn bytes_are_shown_as_text_a_number_or_hex() {
-        let label = |bytes: &[u8]| Payload::new(bytes, 7).label;
+        let label = |bytes: &[u8]| Payload::new(bytes, 7).into_label();
         assert_eq!(label("茶\n".as_bytes()), "茶\n");
         assert_eq!(label("茶茶茶".as_bytes()), "茶茶");
         assert_eq!(label(&(-2_i32).to_be_bytes()), "-2");

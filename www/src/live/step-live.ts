@@ -58,6 +58,8 @@ class StepLive extends Viewer<RecordedRun> {
   @state() protected override run: RecordedRun | undefined;
   @state() private failure = "";
   @state() private isSaving = false;
+  /** For the flow and the records. */
+  protected override readonly rendersFromSession = true;
   readonly #note = inlinedNote();
   readonly #pictures = new Pictures();
   /** It keeps its search while another tab is open. */
@@ -83,8 +85,7 @@ class StepLive extends Viewer<RecordedRun> {
       loadViews(),
     ]);
     const run = new RecordedRun(Session.ofRecording(bytes), host, {
-      // The flow and the records are read from the session, which can be seconds further in the next frame.
-      moved: (continuous) => this.moved(continuous, true),
+      moved: (continuous) => this.moved(continuous),
       progressed: (fraction) => this.showProgress(fraction),
       received: () => this.requestUpdate(),
     });

@@ -1,6 +1,7 @@
 // The text of the landing page's lists, and of the book's links to them. It loads on demand.
 
 import type { Language } from "./language.js";
+import { counted } from "./plural.js";
 
 const en = {
   lessons: "Lessons",
@@ -20,7 +21,7 @@ const en = {
 
   search: "Search lessons and experiments",
   found: (shown: number, count: number): string =>
-    shown < count ? `The first ${shown} of ${count} results` : count === 1 ? "1 result" : `${count} results`,
+    shown < count ? `The first ${shown} of ${count} results` : counted(count, "result"),
   nothingFound: (query: string): string => `Nothing matches “${query}”. Try a Kafka term, such as acks or rebalance.`,
   searchFailed: "The search could not be loaded.",
   inBook: "In the book",

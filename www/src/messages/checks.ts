@@ -3,6 +3,7 @@
 import type { Violation, ViolationEvent } from "../engine/index.js";
 import type { Language } from "./language.js";
 import type { TextsByType } from "./marks.js";
+import { nounFor } from "./plural.js";
 
 type ViolationTexts = TextsByType<ViolationEvent, Violation>;
 
@@ -35,7 +36,7 @@ const en = {
   violations: "Violated guarantees",
   violation: {
     "acknowledged-lost": ({ partition, node, offset, records }): string =>
-      `${partition} lost ${records} acknowledged ${records === 1 ? "record at" : "records from"} offset ${offset} when broker ${node} became the leader.`,
+      `${partition} lost ${records} acknowledged ${nounFor(records, "record at", "records from")} offset ${offset} when broker ${node} became the leader.`,
     "logs-differ": ({ partition, node, offset }): string =>
       `At offset ${offset} of ${partition}, broker ${node} has a different record from the one that was committed.`,
     "two-leaders": ({ partition, node, leaderEpoch }): string =>

@@ -22,50 +22,34 @@ interface FindingMessages {
 }
 
 /** The limit that made the findings incomplete. */
-function limitOf(cause: Facts["cause"]): Record<Language, { evidence: string; advice: string }> {
+type LimitText = (cause: Facts["cause"]) => { evidence: string; advice: string };
+
+const limitEn: LimitText = (cause) => {
   switch (cause) {
     case "too-many-findings":
-      return {
-        en: { evidence: "There are more than 50 of one kind.", advice: "Fix those that are listed first." },
-        zh: { evidence: "同一类问题超过了 50 个。", advice: "请先修复已列出的问题。" },
-      };
+      return { evidence: "There are more than 50 of one kind.", advice: "Fix those that are listed first." };
     case "too-many-clients":
       return {
-        en: {
-          evidence: "There are more than 100 client ids, or one has more than 32 connected producers or consumers.",
-          advice: "Reuse clients, or give each test its own cluster.",
-        },
-        zh: {
-          evidence: "client.id 超过了 100 个，或同一个 client.id 下已连接的生产者或消费者超过了 32 个。",
-          advice: "请复用客户端，或让每个测试使用自己的集群。",
-        },
+        evidence: "There are more than 100 client ids, or one has more than 32 connected producers or consumers.",
+        advice: "Reuse clients, or give each test its own cluster.",
       };
     case "too-many-records":
       return {
-        en: {
-          evidence: "A retry or an election concerns records that are no longer tracked.",
-          advice: "Send fewer records.",
-        },
-        zh: { evidence: "一次重试或选举涉及已不再跟踪的消息。", advice: "请减少消息数量。" },
+        evidence: "A retry or an election concerns records that are no longer tracked.",
+        advice: "Send fewer records.",
       };
     case "batch-too-large":
       return {
-        en: {
-          evidence: "A batch of more than 64 MiB, decompressed, was not examined.",
-          advice: "Send smaller batches.",
-        },
-        zh: { evidence: "一个批次解压后超过 64 MiB，没有被检查。", advice: "请减小批次。" },
+        evidence: "A batch of more than 64 MiB, decompressed, was not examined.",
+        advice: "Send smaller batches.",
       };
     default:
       return {
-        en: {
-          evidence: "The recording stopped at its size limit, and nothing after that was checked.",
-          advice: "Send less data, or use fewer replicas.",
-        },
-        zh: { evidence: "录制达到大小上限后停止，此后的内容没有被检查。", advice: "请减少数据量或副本数。" },
+        evidence: "The recording stopped at its size limit, and nothing after that was checked.",
+        advice: "Send less data, or use fewer replicas.",
       };
   }
-}
+};
 
 const retryAdviceEn = ({ cause }: Facts): string =>
   cause === "other-headers"
@@ -162,7 +146,25 @@ const en: Texts = {
     advice:
       "Commit after processing, or enable auto-commit and close the consumer. Ignore this if you store offsets elsewhere.",
   }),
-  incomplete: ({ cause }) => ({ title: "The findings are incomplete", ...limitOf(cause).en }),
+  incomplete: ({ cause }) => ({ title: "The findings are incomplete", ...limitEn(cause) }),
+};
+
+const limitZh: LimitText = (cause) => {
+  switch (cause) {
+    case "too-many-findings":
+      return { evidence: "同一类问题超过了 50 个。", advice: "请先修复已列出的问题。" };
+    case "too-many-clients":
+      return {
+        evidence: "client.id 超过了 100 个，或同一个 client.id 下已连接的生产者或消费者超过了 32 个。",
+        advice: "请复用客户端，或让每个测试使用自己的集群。",
+      };
+    case "too-many-records":
+      return { evidence: "一次重试或选举涉及已不再跟踪的消息。", advice: "请减少消息数量。" };
+    case "batch-too-large":
+      return { evidence: "一个批次解压后超过 64 MiB，没有被检查。", advice: "请减小批次。" };
+    default:
+      return { evidence: "录制达到大小上限后停止，此后的内容没有被检查。", advice: "请减少数据量或副本数。" };
+  }
 };
 
 const retryAdviceZh = ({ cause }: Facts): string =>
@@ -253,7 +255,7 @@ const zh: Texts = {
     evidence: `消费组 ${group} 拉取了消息，但在 60 秒内或消费者结束前没有提交过位移。重启后它会重复或跳过消息。`,
     advice: "请在处理之后提交，或者开启自动提交并在退出前关闭消费者。如果位移保存在别处，可以忽略这一条。",
   }),
-  incomplete: ({ cause }) => ({ title: "检查不完整", ...limitOf(cause).zh }),
+  incomplete: ({ cause }) => ({ title: "检查不完整", ...limitZh(cause) }),
 };
 
 /** `createCluster` uses only these, so that a bundler can leave the others out. */

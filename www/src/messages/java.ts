@@ -1,8 +1,7 @@
 // The text around a Java program: its buttons, its state, and its threads.
 
 import type { Language } from "./language.js";
-
-const records = (count: number): string => (count === 1 ? "1 record" : `${count} records`);
+import { counted } from "./plural.js";
 
 const en = {
   panel: "Java",
@@ -41,8 +40,8 @@ const en = {
   exited: (code: number): string =>
     ({ 0: "Finished.", 130: "Stopped with Ctrl-C." })[code] ?? `Exited with status ${code}.`,
   killed: "Killed.",
-  sent: (count: number): string => `It printed nothing, and sent ${records(count)}.`,
-  sentSoFar: (count: number): string => `It has sent ${records(count)} so far.`,
+  sent: (count: number): string => `It printed nothing, and sent ${counted(count, "record")}.`,
+  sentSoFar: (count: number): string => `It has sent ${counted(count, "record")} so far.`,
   draft: "Links and exports have this text once it has run.",
   threads: "Threads",
   variables: (thread: string): string => `Variables of ${thread}`,

@@ -2,6 +2,7 @@
 
 import type { StepKind, Tab } from "../engine/index.js";
 import type { Language } from "./language.js";
+import { counted } from "./plural.js";
 
 const en = {
   loading: "Loading the experiment…",
@@ -77,7 +78,7 @@ const en = {
   details: "Details",
   runStarts: "The cluster is ready. Press Next to begin.",
   runEnds: "The run has ended.",
-  factsFail: (count: number): string => (count === 1 ? "1 fact does not hold" : `${count} facts do not hold`),
+  factsFail: (count: number): string => `${counted(count, "fact does", "facts do")} not hold`,
   changed: "This run has your changes.",
   reset: "Undo them",
   why: {

@@ -175,7 +175,7 @@ const en = {
       producer: "This looks like a command, but the producer reads every line as a record.",
       "no-producer": "These are records for the producer. They are sent once it runs.",
     },
-    skipped: (lines: number): string => `Skipped ${lines} pasted ${lines === 1 ? "line" : "lines"} of output.`,
+    skipped: (lines: number): string => `Skipped ${counted(lines, "pasted line")} of output.`,
     editorHint: "This is a plain text field. Ctrl+S saves.",
     runInNew: "Run in a new terminal",
     sendAsRecord: "Send as a record",

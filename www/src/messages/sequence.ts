@@ -4,6 +4,7 @@ import type { MarkFacts, MarkTexts } from "../captions.js";
 import type { RecordSpan } from "../engine/index.js";
 import type { Language } from "./language.js";
 import { durationOf, offsets, rangeOffsets } from "./marks.js";
+import { counted } from "./plural.js";
 
 interface SequenceMessages {
   diagram: string;
@@ -48,7 +49,7 @@ const en: SequenceMessages = {
     rebootstrapped: () => "metadata discarded",
     disconnected: () => "disconnected",
     "connection-failed": (m) => (m.nodeId < 0 ? "cannot connect" : `cannot connect to node ${m.nodeId}`),
-    polled: (m) => `${m.isReal ? "fetched" : "polled"} ${m.records === 1 ? "1 record" : `${m.records} records`}`,
+    polled: (m) => `${m.isReal ? "fetched" : "polled"} ${counted(m.records, "record")}`,
     flushed: () => "flush() returned",
     closed: () => "closed",
     configured: (m) => m.setting,

@@ -72,6 +72,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   protected drawer = new Drawer({ mayTileFollowers: true });
   /** How many of the journal's errors the reader has seen. */
   protected reportedErrors = 0;
+  /** Whether a render reads more than the scene. It cannot wait for the next frame then, when the session is further. */
+  protected readonly rendersFromSession: boolean = false;
   readonly #room = new Room(this);
   readonly #motion = new Motion();
   readonly #rate = new RecordRate();
@@ -112,11 +114,11 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     if (bar) [bar.hidden, bar.value] = [fraction === undefined, fraction ?? 0];
   }
 
-  protected moved(continuous: boolean, isUrgent = false): void {
+  protected moved(continuous: boolean): void {
     const { run } = this;
     this.#continuous = continuous;
     if (run) this.#reportFailedAction(run);
-    if (isUrgent || !continuous || !run?.playing) return this.requestUpdate();
+    if (this.rendersFromSession || !continuous || !run?.playing) return this.requestUpdate();
     // Reading a large scene and laying it out each take most of a frame. The drawer keeps the scene until the next one.
     this.#draw(run, this.shownPart(run));
     requestAnimationFrame(() => this.requestUpdate());

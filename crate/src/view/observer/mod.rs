@@ -132,7 +132,7 @@ pub(super) fn display_text(bytes: &[u8]) -> String {
     // One dot ends a sentence.
     let end = if padding > 1 && padding < bytes.len() { bytes.len() - padding } else { bytes.len() };
     let is_text = as_text(bytes, TEXT_BYTES_MAX).is_some();
-    let text = Payload::new(if is_text { &bytes[..end] } else { bytes }, TEXT_BYTES_MAX).label;
+    let text = Payload::new(if is_text { &bytes[..end] } else { bytes }, TEXT_BYTES_MAX).into_label();
     match text.chars().count() > TEXT_CHARS_MAX {
         true => text.chars().take(TEXT_CHARS_MAX - 1).chain(['…']).collect(),
         false => text,

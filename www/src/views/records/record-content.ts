@@ -11,7 +11,7 @@ type Text = ApplicationMessages["records"];
 
 /** On one line. */
 export function payloadLabel(payload: Payload | undefined): string {
-  return payload ? `${payload.label}${payload.isCut ? "…" : ""}` : "null";
+  return payload ? `${payload.prefix}${payload.text}${payload.isCut ? "…" : ""}` : "null";
 }
 
 function payloadBlock(payload: Payload | undefined, text: Text): TemplateResult {
