@@ -18,7 +18,7 @@ interface Live {
   brokers: string[];
   client(clientId: string): Kafka;
   /** From a new producer without idempotence. */
-  send(clientId: string, value: string): Promise<void>;
+  send(clientId: string, ...values: string[]): Promise<void>;
   stop(): Promise<unknown>;
 }
 
@@ -43,10 +43,11 @@ const test = base.extend<{ live: Live }>({
           connectionTimeout: 60_000,
           logLevel: kafkajs.logLevel.NOTHING,
         }),
-      async send(clientId, value) {
+      async send(clientId, ...values) {
         const producer = live.client(clientId).producer();
         await producer.connect();
-        await producer.send({ topic: "orders", messages: [{ value }] }).finally(() => producer.disconnect());
+        const messages = values.map((value) => ({ value }));
+        await producer.send({ topic: "orders", messages }).finally(() => producer.disconnect());
       },
       stop: () => (child.kill(), exited),
     };
@@ -316,10 +317,7 @@ test("an opened record stays in view when the pause brings newer ones into the t
   await expect(rows).toHaveCount(1);
   // A press keeps the rows in place for a second.
   await rows.evaluate((row) => setInterval(() => row.dispatchEvent(new Event("pointerdown", { bubbles: true })), 50));
-  const producer = live.client("shop").producer();
-  await producer.connect();
-  const messages = Array.from({ length: 40 }, () => ({ value: "newer" }));
-  await producer.send({ topic: "orders", messages }).finally(() => producer.disconnect());
+  await live.send("shop", ...Array.from({ length: 40 }, () => "newer"));
   await expect(page.locator(".counters")).toContainText("41 acknowledged");
   await rows.filter({ hasText: "first" }).click();
   await expect(rows).toHaveCount(41);

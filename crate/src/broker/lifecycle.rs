@@ -68,7 +68,7 @@ impl Lifecycle {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        [self.next_heartbeat, self.failure_due, self.shutdown_due].into_iter().flatten().min()
+        Instant::earliest(&[self.next_heartbeat, self.failure_due, self.shutdown_due])
     }
 }
 

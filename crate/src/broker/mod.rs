@@ -94,7 +94,7 @@ impl Broker {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        let timers = [
+        Instant::earliest(&[
             self.lifecycle.next_timeout(),
             self.controller.channel.next_timeout(),
             self.verifications.next_timeout(),
@@ -102,8 +102,7 @@ impl Broker {
             self.replicas.next_timeout(),
             self.shares.next_timeout(),
             self.connections.next_timeout(),
-        ];
-        timers.into_iter().flatten().min()
+        ])
     }
 
     pub fn tick(&mut self, cx: &mut Context<'_>) {

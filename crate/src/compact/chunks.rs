@@ -76,9 +76,9 @@ impl<T> Chunks<T> {
     #[inline(never)]
     pub fn search<Q: ?Sized>(&self, key: &Q, compare: fn(&T, &Q) -> Ordering) -> Result<Position, Position> {
         let Some((_, others)) = self.chunks.split_last() else { return Err(Position(0)) };
-        let chunk = others.partition_point(|items| items.last().is_some_and(|item| compare(item, key).is_lt()));
+        let (Ok(chunk) | Err(chunk)) = bisect(others, |items| compare(&items[items.len() - 1], key));
         let position = |index| Position::new(chunk, index);
-        self.chunks[chunk].binary_search_by(|item| compare(item, key)).map(position).map_err(position)
+        bisect(&self.chunks[chunk], |item| compare(item, key)).map(position).map_err(position)
     }
 
     #[inline(never)]
@@ -184,6 +184,22 @@ impl<T> Chunks<T> {
     }
 }
 
+/// As [`slice::binary_search_by`], with fewer comparisons, since each is an indirect call. It stops at a match, and
+/// tries the last item first, because many keys are ascending ids or offsets.
+#[inline(always)]
+fn bisect<T>(items: &[T], compare: impl Fn(&T) -> Ordering) -> Result<usize, usize> {
+    let (mut start, mut end, mut probe) = (0, items.len(), items.len().saturating_sub(1));
+    while start < end {
+        match compare(&items[probe]) {
+            Ordering::Less => start = probe + 1,
+            Ordering::Equal => return Ok(probe),
+            Ordering::Greater => end = probe,
+        }
+        probe = (start + end) / 2;
+    }
+    Err(start)
+}
+
 impl<T: Clone> Clone for Chunks<T> {
     #[inline(never)]
     fn clone(&self) -> Self {
@@ -207,9 +223,12 @@ impl<T> Clone for Iter<'_, T> {
 impl<'a, T> Iter<'a, T> {
     #[inline(never)]
     pub fn next(&mut self) -> Option<&'a T> {
-        let item = self.chunks.get(self.range.start).filter(|_| !self.range.is_empty())?;
-        self.range.start = self.chunks.after(self.range.start);
-        Some(item)
+        let at = self.range.start;
+        if at.0 >= self.range.end.0 {
+            return None;
+        }
+        self.range.start = self.chunks.after(at);
+        self.chunks.get(at)
     }
 
     #[inline(never)]

@@ -73,7 +73,7 @@ impl<K, V> BTreeMap<K, V> {
     }
 
     pub fn first_key_value(&self) -> Option<(&K, &V)> {
-        Range(self.0.iter()).next()
+        self.0.get(Position::default()).map(|(key, value)| (key, value))
     }
 
     pub fn last_key_value(&self) -> Option<(&K, &V)> {

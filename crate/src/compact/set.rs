@@ -37,7 +37,7 @@ impl<T> BTreeSet<T> {
     }
 
     pub fn first(&self) -> Option<&T> {
-        self.iter().next()
+        self.0.first_key_value().map(|(item, ())| item)
     }
 
     pub fn last(&self) -> Option<&T> {

@@ -29,6 +29,11 @@ impl Instant {
     pub const fn since(self, earlier: Instant) -> Duration {
         Duration(self.0.saturating_sub(earlier.0))
     }
+
+    /// The first of the timeouts that are set.
+    pub(crate) fn earliest(timeouts: &[Option<Instant>]) -> Option<Instant> {
+        timeouts.iter().filter_map(|timeout| *timeout).min()
+    }
 }
 
 impl Add<Duration> for Instant {

@@ -331,9 +331,8 @@ impl Quorum {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        let fetches = self.waiting.iter().map(|fetch| fetch.due);
-        let ours = [self.role.next_timeout(&self.config), self.requests.next_backoff_end()];
-        ours.into_iter().flatten().chain(fetches).min()
+        let next_fetch = self.waiting.iter().map(|fetch| fetch.due).min();
+        Instant::earliest(&[self.role.next_timeout(&self.config), self.requests.next_backoff_end(), next_fetch])
     }
 
     pub fn next_event(&mut self) -> Option<QuorumEvent> {

@@ -86,15 +86,14 @@ impl Router {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        let timeouts = [
+        Instant::earliest(&[
             self.quorum.next_timeout(),
             self.peers.next_timeout(),
             self.controller.as_ref().and_then(Controller::next_timeout),
             self.controller_listener.connections.next_timeout(),
             self.registration.as_ref().and_then(|registration| registration.channel.next_timeout()),
             self.broker.as_ref().and_then(Broker::next_timeout),
-        ];
-        timeouts.into_iter().flatten().min()
+        ])
     }
 
     pub fn handle(&mut self, cx: &mut Context<'_>, input: Input) -> Result<(), ExitReason> {

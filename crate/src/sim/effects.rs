@@ -193,7 +193,8 @@ fn gather(chunks: &[Slice]) -> Result<Bytes, DiskError> {
     if let [Slice::Bytes(bytes)] = chunks {
         return Ok(bytes.clone());
     }
-    let mut joined = BytesMut::new();
+    let size: u64 = chunks.iter().map(Slice::size_in_bytes).sum();
+    let mut joined = BytesMut::with_capacity(usize::try_from(size).unwrap_or(0));
     for chunk in chunks {
         match chunk {
             Slice::Bytes(bytes) => joined.extend_from_slice(bytes),

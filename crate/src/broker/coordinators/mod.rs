@@ -73,13 +73,12 @@ impl Coordinators {
     }
 
     pub(super) fn next_timeout(&self) -> Option<Instant> {
-        let timeouts = [
+        Instant::earliest(&[
             self.groups.runtime.next_timeout(),
             self.transactions.runtime.next_timeout(),
             self.shares.runtime.next_timeout(),
             self.persister.next_timeout(),
-        ];
-        timeouts.into_iter().flatten().min()
+        ])
     }
 
     pub(super) fn tick(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>) {

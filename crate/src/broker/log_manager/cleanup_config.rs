@@ -2,11 +2,9 @@
 
 use crate::broker::coordinators::InternalTopic;
 use crate::config::typed::Millionths;
-use crate::config::{broker_key, topic_key};
+use crate::config::{TopicConfigs, broker_key, topic_key};
 use crate::log::CleanupConfig;
-use crate::metadata::{MetadataImage, TopicImage, has_cleanup_marker};
-
-use super::LogManager;
+use crate::metadata::{TopicImage, has_cleanup_marker};
 
 /// The text of [`crate::node::Note::CleanupSuspended`].
 pub fn cleanup_suspended_warning(topic: &str) -> String {
@@ -17,33 +15,33 @@ pub fn cleanup_suspended_warning(topic: &str) -> String {
     )
 }
 
-impl LogManager {
-    /// Also returns whether the topic's settings would remove records, but are suspended.
-    pub(super) fn cleanup_config(&self, image: &MetadataImage, topic: &TopicImage) -> (CleanupConfig, bool) {
-        let configs = image.topic_configs(&topic.name, &self.config);
-        let policy = configs.get(topic_key!("cleanup.policy" as Vec<String>));
-        let has_policy = |name: &str| policy.iter().any(|policy| policy == name);
-        let mut config = CleanupConfig {
-            delete: has_policy("delete"),
-            compact: has_policy("compact"),
-            retention_ms: Some(configs.get(topic_key!("retention.ms" as i64))).filter(|ms| *ms >= 0),
-            retention_bytes: configs.get(topic_key!("retention.bytes" as i64)).try_into().ok(),
-            delete_retention_ms: configs.get(topic_key!("delete.retention.ms" as i64)),
-            min_cleanable_dirty_millionths: configs.get(topic_key!("min.cleanable.dirty.ratio" as Millionths)).0,
-            min_compaction_lag_ms: configs.get(topic_key!("min.compaction.lag.ms" as i64)),
-            max_compaction_lag_ms: configs.get(topic_key!("max.compaction.lag.ms" as i64)),
-            file_delete_delay_ms: configs.get(topic_key!("file.delete.delay.ms" as i64)),
-            flush_ms: Some(configs.get(topic_key!("flush.ms" as i64))).filter(|ms| *ms < i64::MAX),
-            segment_jitter_ms: configs.get(topic_key!("segment.jitter.ms" as i64)),
-        };
-        let has_limit = config.retention_ms.is_some() || config.retention_bytes.is_some();
-        let is_suspended = (config.compact || (config.delete && has_limit))
-            && !has_cleanup_marker(topic.id)
-            && InternalTopic::named(&topic.name).is_none()
-            && !configs.broker.get(broker_key!("steplog.cleanup.existing.topics" as bool));
-        if is_suspended {
-            (config.delete, config.compact) = (false, false);
-        }
-        (config, is_suspended)
+pub(super) fn predates_cleanup(topic: &TopicImage) -> bool {
+    !has_cleanup_marker(topic.id) && InternalTopic::named(&topic.name).is_none()
+}
+
+/// Also returns whether the topic's settings would remove records, but are suspended.
+pub(super) fn cleanup_config(configs: TopicConfigs<'_>, predates_cleanup: bool) -> (CleanupConfig, bool) {
+    let policy = configs.get(topic_key!("cleanup.policy" as Vec<String>));
+    let has_policy = |name: &str| policy.iter().any(|policy| policy == name);
+    let mut config = CleanupConfig {
+        delete: has_policy("delete"),
+        compact: has_policy("compact"),
+        retention_ms: Some(configs.get(topic_key!("retention.ms" as i64))).filter(|ms| *ms >= 0),
+        retention_bytes: configs.get(topic_key!("retention.bytes" as i64)).try_into().ok(),
+        delete_retention_ms: configs.get(topic_key!("delete.retention.ms" as i64)),
+        min_cleanable_dirty_millionths: configs.get(topic_key!("min.cleanable.dirty.ratio" as Millionths)).0,
+        min_compaction_lag_ms: configs.get(topic_key!("min.compaction.lag.ms" as i64)),
+        max_compaction_lag_ms: configs.get(topic_key!("max.compaction.lag.ms" as i64)),
+        file_delete_delay_ms: configs.get(topic_key!("file.delete.delay.ms" as i64)),
+        flush_ms: Some(configs.get(topic_key!("flush.ms" as i64))).filter(|ms| *ms < i64::MAX),
+        segment_jitter_ms: configs.get(topic_key!("segment.jitter.ms" as i64)),
+    };
+    let has_limit = config.retention_ms.is_some() || config.retention_bytes.is_some();
+    let is_suspended = (config.compact || (config.delete && has_limit))
+        && predates_cleanup
+        && !configs.broker.get(broker_key!("steplog.cleanup.existing.topics" as bool));
+    if is_suspended {
+        (config.delete, config.compact) = (false, false);
     }
+    (config, is_suspended)
 }

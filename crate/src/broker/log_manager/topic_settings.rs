@@ -1,11 +1,12 @@
-//! Resolves a topic's configuration once for all of its partitions.
+//! Resolves a configuration once for all the partitions and topics that share it.
 
 use crate::config::TopicConfig;
 use crate::log::{CleanupConfig, LogConfig};
-use crate::metadata::{MetadataImage, TopicImage};
+use crate::metadata::{MetadataImage, TOPIC_RESOURCE, TopicImage};
 use crate::wire::Uuid;
 
 use super::LogManager;
+use super::cleanup_config::{cleanup_config, predates_cleanup};
 
 #[derive(Clone)]
 pub(crate) struct TopicSettings {
@@ -14,20 +15,33 @@ pub(crate) struct TopicSettings {
     pub cleanup: CleanupConfig,
     /// The topic's settings would remove records, but `cleanup` does not.
     pub is_cleanup_suspended: bool,
-    /// The topic's id and the end offset of the metadata.
-    resolved_for: (Uuid, i64),
+    source: Source,
+}
+
+/// All that the settings depend on.
+#[derive(Clone, PartialEq)]
+struct Source {
+    metadata_end_offset: i64,
+    /// `None` for a topic without configs of its own.
+    configured_topic: Option<Uuid>,
+    predates_cleanup: bool,
 }
 
 impl LogManager {
     /// Partitions are handled in the order of their topics, so only the last result is cached.
     pub fn settings(&mut self, image: &MetadataImage, topic: &TopicImage) -> &TopicSettings {
-        let resolved_for = (topic.id, image.end_offset);
-        let cached = self.last_settings.take().filter(|settings| settings.resolved_for == resolved_for);
+        let source = Source {
+            metadata_end_offset: image.end_offset,
+            configured_topic: image.configs_of(TOPIC_RESOURCE, &topic.name).map(|_| topic.id),
+            predates_cleanup: predates_cleanup(topic),
+        };
+        let cached = self.last_settings.take().filter(|settings| settings.source == source);
         let settings = cached.unwrap_or_else(|| {
-            let config = self.topic_config(image, &topic.name);
+            let configs = image.topic_configs(&topic.name, &self.config);
+            let config = configs.resolve();
             let log = self.log_config(image, &config);
-            let (cleanup, is_cleanup_suspended) = self.cleanup_config(image, topic);
-            TopicSettings { topic: config, log, cleanup, is_cleanup_suspended, resolved_for }
+            let (cleanup, is_cleanup_suspended) = cleanup_config(configs, source.predates_cleanup);
+            TopicSettings { topic: config, log, cleanup, is_cleanup_suspended, source }
         });
         self.last_settings.insert(settings)
     }

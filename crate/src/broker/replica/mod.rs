@@ -202,7 +202,8 @@ impl ReplicaManager {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        let timers = [
+        let fetchers = self.fetchers.values().filter(|fetcher| !self.is_waiting_for_flush(fetcher));
+        Instant::earliest(&[
             self.purgatory.next_timeout(),
             self.isr_changes.next_timeout(),
             self.assignments.retry,
@@ -211,9 +212,8 @@ impl ReplicaManager {
             self.checkpoints.next_timeout(),
             self.cleanup.next_timeout(),
             Some(self.producer_expiry_due),
-        ];
-        let fetchers = self.fetchers.values().filter(|fetcher| !self.is_waiting_for_flush(fetcher));
-        timers.into_iter().chain(fetchers.map(Fetcher::next_timeout)).flatten().min()
+            fetchers.filter_map(Fetcher::next_timeout).min(),
+        ])
     }
 
     pub fn tick(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {

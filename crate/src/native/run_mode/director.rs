@@ -152,7 +152,7 @@ impl Director {
             clients.submit(order, &self.programs, proxies)?;
         }
         let next_fault = self.schedule.front().map(|step| step.at);
-        let wake = [self.programs.next_timeout(), next_fault, Some(limit)].into_iter().flatten().min();
+        let wake = Instant::earliest(&[self.programs.next_timeout(), next_fault, Some(limit)]);
         tokio::select! {
             reply = clients.replies.recv() => {
                 let Some(ClientReply { at, client, call, reply }) = reply else {

@@ -220,6 +220,6 @@ impl ProducerPerfTest {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        [self.client.next_timeout(), self.wake_at, self.deadline].into_iter().flatten().min()
+        Instant::earliest(&[self.client.next_timeout(), self.wake_at, self.deadline])
     }
 }
