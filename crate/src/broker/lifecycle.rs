@@ -4,7 +4,7 @@ use crate::config::broker_key;
 use crate::log::LogError;
 use crate::metadata::SUPPORTED_FEATURES;
 use crate::network::Context;
-use crate::node::{CallId, Duration, EffectKind, ExitReason, Instant, ListenerId, Note};
+use crate::node::{CallId, Duration, EffectKind, ExitReason, Instant, ListenerId, Note, earliest};
 use crate::wire::messages::broker_lifecycle::{
     BrokerHeartbeatRequest, BrokerHeartbeatResponse, BrokerRegistrationRequest, BrokerRegistrationResponse, Feature,
     Listener,
@@ -68,7 +68,7 @@ impl Lifecycle {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        Instant::earliest(&[self.next_heartbeat, self.failure_due, self.shutdown_due])
+        earliest(&[self.next_heartbeat, self.failure_due, self.shutdown_due])
     }
 }
 

@@ -21,7 +21,7 @@ use crate::network::Context;
 use crate::network::connections::Connections;
 use crate::network::controller_channel::{ControllerChannel, ControllerResponse};
 use crate::network::peers::Peers;
-use crate::node::{Instant, Rng};
+use crate::node::{Instant, Rng, earliest};
 use crate::wire::messages::write_txn_markers::WriteTxnMarkersResponse;
 
 use self::api::alter_configs::{DEFAULT_LOG_LEVEL, configs_altered};
@@ -94,7 +94,7 @@ impl Broker {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        Instant::earliest(&[
+        earliest(&[
             self.lifecycle.next_timeout(),
             self.controller.channel.next_timeout(),
             self.verifications.next_timeout(),

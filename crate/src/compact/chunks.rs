@@ -223,10 +223,10 @@ impl<T> Clone for Iter<'_, T> {
 impl<'a, T> Iter<'a, T> {
     #[inline(never)]
     pub fn next(&mut self) -> Option<&'a T> {
-        let at = self.range.start;
-        if at.0 >= self.range.end.0 {
+        if self.range.is_empty() {
             return None;
         }
+        let at = self.range.start;
         self.range.start = self.chunks.after(at);
         self.chunks.get(at)
     }

@@ -113,6 +113,11 @@ impl Slice {
         }
     }
 
+    /// The bytes in all the chunks of a send.
+    pub(crate) fn total_size(chunks: &[Slice]) -> u64 {
+        chunks.iter().map(Slice::size_in_bytes).sum()
+    }
+
     /// Returns the bytes, reading them from the file if necessary.
     pub fn to_bytes(&self) -> Result<Bytes, DiskError> {
         match self {

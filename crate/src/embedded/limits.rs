@@ -96,7 +96,7 @@ impl Cluster {
 
     /// Acts between two events, because every other connection may get a large response at the same instant.
     pub(super) fn limit_unread_responses(&mut self, event: &sim::Event) {
-        let is_large = |chunks: &[Slice]| chunks.iter().map(Slice::size_in_bytes).sum::<u64>() > UNREAD_BYTES_MAX;
+        let is_large = |chunks: &[Slice]| Slice::total_size(chunks) > UNREAD_BYTES_MAX;
         if !event
             .effects()
             .iter()

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use super::append::AppendError;
 use super::txn_index::AbortedTxn;
+use crate::node::earliest;
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::record::{Batch, EndTransactionMarker, NO_PRODUCER_EPOCH, NO_SEQUENCE, NO_TIMESTAMP};
 
@@ -111,7 +112,7 @@ impl ProducerStates {
 
     /// The first offset of the oldest transaction that is open, or whose marker is not replicated yet.
     pub(crate) fn first_unstable_offset(&self) -> Option<i64> {
-        self.ongoing.first().into_iter().chain(self.unreplicated.keys().next()).min().copied()
+        earliest(&[self.ongoing.first(), self.unreplicated.keys().next()]).copied()
     }
 
     pub(crate) fn on_high_watermark(&mut self, high_watermark: i64) {

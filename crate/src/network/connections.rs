@@ -305,7 +305,7 @@ impl Connections {
                     None => return self.refuse(cx, request.conn),
                 }
             }
-            connection.sent += chunks.iter().map(Slice::size_in_bytes).sum::<u64>();
+            connection.sent += Slice::total_size(&chunks);
             cx.because([request.cause]).out.emit(EffectKind::Send { conn: request.conn, chunks });
         }
         self.finish_request(request.conn, cx.now());

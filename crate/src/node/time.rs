@@ -29,11 +29,11 @@ impl Instant {
     pub const fn since(self, earlier: Instant) -> Duration {
         Duration(self.0.saturating_sub(earlier.0))
     }
+}
 
-    /// The first of the timeouts that are set.
-    pub(crate) fn earliest(timeouts: &[Option<Instant>]) -> Option<Instant> {
-        timeouts.iter().filter_map(|timeout| *timeout).min()
-    }
+/// The least of the times, offsets or epochs that are set. Unlike [`Ord::min`], it skips a `None`.
+pub(crate) fn earliest<T: Ord + Copy>(values: &[Option<T>]) -> Option<T> {
+    values.iter().filter_map(|value| *value).min()
 }
 
 impl Add<Duration> for Instant {

@@ -5,7 +5,7 @@ use bytes::Bytes;
 
 use crate::disk::Disk;
 use crate::log::EpochEnd;
-use crate::node::{Instant, Now};
+use crate::node::{Instant, Now, earliest};
 use crate::wire::Uuid;
 use crate::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, FetchTopic, ReplicaState};
 use crate::wire::messages::quorum::{
@@ -45,7 +45,7 @@ impl FollowerState {
     }
 
     pub fn next_timeout(&self, config: &QuorumConfig) -> Option<Instant> {
-        config.is_voter().then(|| self.update_due.map_or(self.fetch_due, |due| due.min(self.fetch_due)))
+        earliest(&[self.update_due, Some(self.fetch_due)]).filter(|_| config.is_voter())
     }
 
     pub fn record_successful_fetch(&mut self, config: &QuorumConfig, now: Instant) {

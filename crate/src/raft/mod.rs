@@ -36,7 +36,7 @@ use bytes::Bytes;
 use crate::disk::{Disk, DiskError};
 use crate::log::{AppendError, LogError, ReadError};
 use crate::metadata::MetadataRecord;
-use crate::node::{EventId, FlushToken, Instant, Now, Outbox, Rng, SliceToken};
+use crate::node::{EventId, FlushToken, Instant, Now, Outbox, Rng, SliceToken, earliest};
 use crate::wire::{ApiKey, RequestFrame};
 
 use self::election::ElectionState;
@@ -332,7 +332,7 @@ impl Quorum {
 
     pub fn next_timeout(&self) -> Option<Instant> {
         let next_fetch = self.waiting.iter().map(|fetch| fetch.due).min();
-        Instant::earliest(&[self.role.next_timeout(&self.config), self.requests.next_backoff_end(), next_fetch])
+        earliest(&[self.role.next_timeout(&self.config), self.requests.next_backoff_end(), next_fetch])
     }
 
     pub fn next_event(&mut self) -> Option<QuorumEvent> {

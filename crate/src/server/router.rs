@@ -14,7 +14,9 @@ use crate::network::controller_channel::{
     ControllerChannel, ControllerRequest, ControllerResponse, REQUEST_TIMEOUT, Role,
 };
 use crate::network::peers::{Channel, PeerResponse, Peers};
-use crate::node::{Command, EffectKind, ExitReason, Input, Instant, ListenerId, Note, OpenedBy, Rng, SliceToken};
+use crate::node::{
+    Command, EffectKind, ExitReason, Input, Instant, ListenerId, Note, OpenedBy, Rng, SliceToken, earliest,
+};
 use crate::ordered::BTreeMap;
 use crate::raft::{FLUSH_TOKEN_BIT, Quorum, QuorumConfig, QuorumError, QuorumEvent, QuorumRequest, QuorumSend};
 use crate::wire::messages::envelope::EnvelopeRequest;
@@ -86,7 +88,7 @@ impl Router {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        Instant::earliest(&[
+        earliest(&[
             self.quorum.next_timeout(),
             self.peers.next_timeout(),
             self.controller.as_ref().and_then(Controller::next_timeout),

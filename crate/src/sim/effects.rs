@@ -193,8 +193,7 @@ fn gather(chunks: &[Slice]) -> Result<Bytes, DiskError> {
     if let [Slice::Bytes(bytes)] = chunks {
         return Ok(bytes.clone());
     }
-    let size: u64 = chunks.iter().map(Slice::size_in_bytes).sum();
-    let mut joined = BytesMut::with_capacity(usize::try_from(size).unwrap_or(0));
+    let mut joined = BytesMut::with_capacity(usize::try_from(Slice::total_size(chunks)).unwrap_or(0));
     for chunk in chunks {
         match chunk {
             Slice::Bytes(bytes) => joined.extend_from_slice(bytes),

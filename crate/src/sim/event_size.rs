@@ -15,9 +15,7 @@ const BUFFER_BYTES_PER_BYTE: usize = 2;
 impl Event {
     pub(crate) fn estimated_bytes(&self) -> usize {
         let effect_bytes = |effect: &Effect| match &effect.kind {
-            EffectKind::Send { chunks, .. } => {
-                BUFFER_BYTES_PER_BYTE * chunks.iter().map(Slice::size_in_bytes).sum::<u64>() as usize
-            }
+            EffectKind::Send { chunks, .. } => BUFFER_BYTES_PER_BYTE * Slice::total_size(chunks) as usize,
             EffectKind::Reply(_, Reply::Polled { records, .. } | Reply::Acquired { records, .. }) => {
                 records.len() * POLLED_RECORD_BYTES
             }

@@ -268,7 +268,7 @@ impl Frames {
             to,
             conns: (conn, peer),
             sent_at: at,
-            size: chunks.iter().map(Slice::size_in_bytes).sum(),
+            size: Slice::total_size(chunks),
             buffered: None,
             outcome: Outcome::Pending,
             header,

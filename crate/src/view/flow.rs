@@ -7,7 +7,7 @@ use super::observer::history::{ClientHistory, Sender};
 use super::story::since;
 use super::{Snapshot, Status};
 use crate::experiment::ClientKind;
-use crate::node::{GroupState, Instant, TopicPartition};
+use crate::node::{GroupState, Instant, TopicPartition, earliest};
 
 #[derive(Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -200,7 +200,7 @@ fn topics(observer: &Observer<'_>, now: Instant) -> Vec<FlowTopic> {
         topic.rate += history.meter.rate(now);
         topic.deleted += log.count(lab, history, name).deleted;
         let first_us = history.meter.since.map(|at| since(lab.begun().unwrap_or_default(), at));
-        topic.first_us = first_us.into_iter().chain(topic.first_us).min();
+        topic.first_us = earliest(&[first_us, topic.first_us]);
         topics.push(topic);
     }
     topics

@@ -32,7 +32,7 @@ use crate::coordinator::share::ShareShard;
 use crate::coordinator::transaction::{Marker, Shared, TransactionShard};
 use crate::network::Context;
 use crate::network::peers::{Channel, PeerResponse, Peers};
-use crate::node::{Duration, EffectKind, Instant, Rng, SliceToken};
+use crate::node::{Duration, EffectKind, Instant, Rng, SliceToken, earliest};
 use crate::wire::messages::broker_lifecycle::{AllocateProducerIdsRequest, AllocateProducerIdsResponse};
 use crate::wire::{Message, decode_response};
 
@@ -73,7 +73,7 @@ impl Coordinators {
     }
 
     pub(super) fn next_timeout(&self) -> Option<Instant> {
-        Instant::earliest(&[
+        earliest(&[
             self.groups.runtime.next_timeout(),
             self.transactions.runtime.next_timeout(),
             self.shares.runtime.next_timeout(),

@@ -37,9 +37,9 @@ impl LogManager {
         };
         let cached = self.last_settings.take().filter(|settings| settings.source == source);
         let settings = cached.unwrap_or_else(|| {
-            let configs = image.topic_configs(&topic.name, &self.config);
-            let config = configs.resolve();
+            let config = self.topic_config(image, &topic.name);
             let log = self.log_config(image, &config);
+            let configs = image.topic_configs(&topic.name, &self.config);
             let (cleanup, is_cleanup_suspended) = cleanup_config(configs, source.predates_cleanup);
             TopicSettings { topic: config, log, cleanup, is_cleanup_suspended, source }
         });

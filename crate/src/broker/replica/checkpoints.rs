@@ -7,7 +7,7 @@
 use crate::broker::log_manager::Checkpoint;
 use crate::config::broker_key;
 use crate::network::Context;
-use crate::node::{Duration, Instant};
+use crate::node::{Duration, Instant, earliest};
 use crate::ordered::BTreeSet;
 
 use super::ReplicaManager;
@@ -29,7 +29,7 @@ pub(super) struct CheckpointTasks {
 
 impl CheckpointTasks {
     pub fn next_timeout(&self) -> Option<Instant> {
-        self.high_watermarks_due.into_iter().chain(self.logs_due).min()
+        earliest(&[self.high_watermarks_due, self.logs_due])
     }
 
     pub fn note_deletion(&mut self, partition: &Partition) {

@@ -9,7 +9,7 @@ use crate::disk::DiskError;
 use crate::log::{CleaningStats, CleaningStep, DirtyRange, LogError};
 use crate::metadata::MetadataImage;
 use crate::network::Context;
-use crate::node::{DeletionReason, Duration, EffectKind, Instant, Note, Now, SliceToken};
+use crate::node::{DeletionReason, Duration, EffectKind, Instant, Note, Now, SliceToken, earliest};
 use crate::ordered::BTreeSet;
 use crate::wire::Uuid;
 
@@ -37,9 +37,9 @@ impl Periodic {
     }
 
     /// The first run at or after an instant.
-    pub fn run_at(&self, earliest: Instant) -> Instant {
+    pub fn run_at(&self, not_before: Instant) -> Instant {
         let interval = self.interval.0.max(1);
-        self.first + Duration(earliest.since(self.first).0.div_ceil(interval).saturating_mul(interval))
+        self.first + Duration(not_before.since(self.first).0.div_ceil(interval).saturating_mul(interval))
     }
 
     /// Requests the first future run at or after a wall-clock time, which is not computed if the next run is requested.
@@ -50,7 +50,7 @@ impl Periodic {
         let Some(due_ms) = due_ms() else { return };
         let wait = Duration::from_ms(due_ms.saturating_sub(now.wall_ms).try_into().unwrap_or(0));
         let run = self.run_at(now.mono + wait.max(Duration(1)));
-        self.due = Some(self.due.map_or(run, |due| due.min(run)));
+        self.due = earliest(&[self.due, Some(run)]);
     }
 
     fn take_due(&mut self, now: Instant) -> bool {
@@ -99,7 +99,7 @@ impl CleanupTasks {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        self.retention.due.into_iter().chain(self.cleaner.due).min()
+        earliest(&[self.retention.due, self.cleaner.due])
     }
 
     /// Called when a partition's log, high watermark or configuration has changed.

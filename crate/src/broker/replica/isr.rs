@@ -3,7 +3,7 @@
 
 use crate::metadata::{MetadataImage, RecoveryState};
 use crate::network::Context;
-use crate::node::{Duration, EventId, Instant, Note, Rule};
+use crate::node::{Duration, EventId, Instant, Note, Rule, earliest};
 use crate::ordered::BTreeMap;
 use crate::sorting::SharedSort;
 use crate::wire::ErrorCode;
@@ -55,7 +55,7 @@ impl IsrChanges {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        self.retry.into_iter().chain(self.next_check).min()
+        earliest(&[self.retry, self.next_check])
     }
 
     /// Schedules the next lag check. Checks run every half of `replica.lag.time.max.ms`, counted from startup.

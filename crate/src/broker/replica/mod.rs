@@ -29,7 +29,7 @@ use std::sync::Arc;
 use crate::config::{ServerConfig, broker_key};
 use crate::metadata::MetadataImage;
 use crate::network::Context;
-use crate::node::{Duration, EventId, Instant, Note, TopicPartition};
+use crate::node::{Duration, EventId, Instant, Note, TopicPartition, earliest};
 use crate::ordered::BTreeMap;
 use crate::wire::messages::alter_partition::AlterPartitionRequest;
 use crate::wire::messages::assign_replicas_to_dirs::AssignReplicasToDirsRequest;
@@ -203,7 +203,7 @@ impl ReplicaManager {
 
     pub fn next_timeout(&self) -> Option<Instant> {
         let fetchers = self.fetchers.values().filter(|fetcher| !self.is_waiting_for_flush(fetcher));
-        Instant::earliest(&[
+        earliest(&[
             self.purgatory.next_timeout(),
             self.isr_changes.next_timeout(),
             self.assignments.retry,

@@ -192,7 +192,7 @@ impl Node {
                 });
             }
             EffectKind::Send { conn, chunks } => {
-                let size: u64 = chunks.iter().map(Slice::size_in_bytes).sum();
+                let size = Slice::total_size(&chunks);
                 self.sent.push_back((conn, without_size(chunks).expect("a frame")));
                 let up_to = self.written.entry(conn).or_default();
                 *up_to += size;

@@ -28,7 +28,7 @@ use super::replica::{PartitionKey, ReplicaManager};
 use crate::config::ShareConfig;
 use crate::network::Context;
 use crate::network::connections::Connections;
-use crate::node::{ConnId, Instant, TransitionCause};
+use crate::node::{ConnId, Instant, TransitionCause, earliest};
 use crate::ordered::BTreeMap;
 
 /// A partition and a group.
@@ -52,7 +52,7 @@ impl Shares {
     }
 
     fn check_expiry_by(&mut self, expiry: Option<Instant>) {
-        self.expiry_check = self.expiry_check.into_iter().chain(expiry).min();
+        self.expiry_check = earliest(&[self.expiry_check, expiry]);
     }
 
     fn next_token(&mut self) -> u64 {

@@ -274,7 +274,7 @@ impl Network {
         let header = RequestHeader::new(api_key, version, correlation_id, self.client_id.clone());
         // Encoding fails only for a value that this version cannot represent.
         let chunks = encode(&header).ok_or(UnsupportedVersion)?;
-        connection.bytes_sent += chunks.iter().map(Slice::size_in_bytes).sum::<u64>();
+        connection.bytes_sent += Slice::total_size(&chunks);
         let now_ms = outbox.now_ms();
         connection.last_used_ms = now_ms;
         connection.in_flight.push_back(InFlight {

@@ -5,6 +5,7 @@
 
 use super::Network;
 use crate::client::outbox::Outbox;
+use crate::node::earliest;
 
 impl Network {
     pub fn clear_wakeup(&mut self) {
@@ -12,7 +13,7 @@ impl Network {
     }
 
     pub fn wake_at(&mut self, at_ms: Option<i64>) {
-        self.wakeup_ms = self.wakeup_ms.into_iter().chain(at_ms).min();
+        self.wakeup_ms = earliest(&[self.wakeup_ms, at_ms]);
     }
 
     /// Whether `at_ms` has been reached. If not, the client is woken then.

@@ -12,7 +12,7 @@ use super::partitioner::StickyPartitioner;
 use crate::client::backoff::ExponentialBackoff;
 use crate::client::config::{ConnectionConfig, ProducerConfig};
 use crate::client::metadata::{Metadata, TopicMetadata};
-use crate::node::{EventId, ProducerRecord, Rng, TopicPartition};
+use crate::node::{EventId, ProducerRecord, Rng, TopicPartition, earliest};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::record::{
     Batch, BatchBuilder, Compression, CompressionRatio, NO_SEQUENCE, ProducerIdentity, one_record_size_upper_bound,
@@ -255,7 +255,7 @@ impl Accumulator {
                 if !backing_off && (full || everything || due_ms <= now_ms) {
                     ready.nodes.insert(leader);
                 } else {
-                    ready.next_check_ms = Some(ready.next_check_ms.map_or(due_ms, |other| other.min(due_ms)));
+                    ready.next_check_ms = earliest(&[ready.next_check_ms, Some(due_ms)]);
                 }
             }
             queues.sticky.update_load(loads.as_deref(), queues.partitions.len());

@@ -32,7 +32,9 @@ use super::metadata::Metadata;
 use super::network::{Completion, Network, Request};
 use super::outbox::Outbox;
 use super::plugins::ProducerPlugins;
-use crate::node::{CallId, Command, Duration, EventId, Exception, ExtendedCommand, Reply, Rng, TopicPartition};
+use crate::node::{
+    CallId, Command, Duration, EventId, Exception, ExtendedCommand, Reply, Rng, TopicPartition, earliest,
+};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::record::Record;
 
@@ -183,7 +185,7 @@ impl Producer {
         }
         let blocked = self.blocked.iter().map(|call| call.since_ms.saturating_add(self.config.max_block_ms));
         let closing = self.closing.iter().map(|closing| closing.deadline_ms);
-        self.network.next_timeout_ms().into_iter().chain(self.sender_wakeup_ms).chain(blocked).chain(closing).min()
+        earliest(&[self.network.next_timeout_ms(), self.sender_wakeup_ms, blocked.min(), closing.min()])
     }
 
     fn transactions(&mut self) -> Result<&mut Transactions, Exception> {

@@ -10,7 +10,7 @@ use crate::client::exceptions;
 use crate::client::network::{Sent, UnsupportedVersion};
 use crate::client::outbox::Outbox;
 use crate::disk::Slice;
-use crate::node::Note;
+use crate::node::{Note, earliest};
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 use crate::wire::messages::init_producer_id::InitProducerIdRequest;
@@ -131,7 +131,7 @@ impl Producer {
             let can_drain = self.network.ready(node, outbox);
             self.accumulator.update_node_latency(node, now_ms, can_drain);
             if !can_drain {
-                wakeup_ms = earliest(wakeup_ms, self.network.poll_at_ms(node, now_ms));
+                wakeup_ms = earliest(&[wakeup_ms, self.network.poll_at_ms(node, now_ms)]);
                 continue;
             }
             let max_size = u64::try_from(self.config.max_request_size).unwrap_or(0);
@@ -152,7 +152,7 @@ impl Producer {
         for (node, batches) in drained {
             self.send_produce_request(node, batches, outbox);
         }
-        self.sender_wakeup_ms = earliest(wakeup_ms, self.next_expiry_ms());
+        self.sender_wakeup_ms = earliest(&[wakeup_ms, self.next_expiry_ms()]);
         acted
     }
 
@@ -165,7 +165,7 @@ impl Producer {
     fn next_expiry_ms(&self) -> Option<i64> {
         let in_flight = self.in_flight.values().filter_map(|ids| self.accumulator.batch(*ids.first()?));
         let in_flight = in_flight.map(|batch| batch.created_ms.saturating_add(self.config.delivery_timeout_ms)).min();
-        earliest(in_flight, self.accumulator.next_expiry_ms())
+        earliest(&[in_flight, self.accumulator.next_expiry_ms()])
     }
 
     /// Fails batches that are older than delivery.timeout.ms, queued or in flight.
@@ -268,8 +268,4 @@ impl Producer {
             }
         }
     }
-}
-
-fn earliest(a: Option<i64>, b: Option<i64>) -> Option<i64> {
-    a.into_iter().chain(b).min()
 }

@@ -189,7 +189,7 @@ impl RequestLog {
             client_id = request.frame.as_ref().map(RequestFrame::client_id),
             %peer,
             request_bytes = request.frame.as_ref().map(|frame| frame.bytes().len()),
-            response_bytes = response.map(|chunks| chunks.iter().map(Slice::size_in_bytes).sum::<u64>().saturating_sub(4)),
+            response_bytes = response.map(|chunks| Slice::total_size(chunks).saturating_sub(4)),
             duration_us = now.since(request.received).0,
             error = error.map(ErrorCode::name),
             detail,

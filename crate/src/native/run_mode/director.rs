@@ -13,7 +13,7 @@ use crate::message::{Message, message};
 use crate::native::os::StopSignals;
 use crate::native::proxy::{FaultTriggered, Proxies};
 use crate::native::shell::Clock;
-use crate::node::{Duration, Instant};
+use crate::node::{Duration, Instant, earliest};
 use crate::ordered::BTreeMap;
 use crate::runner::{FaultStep, FaultStepKind, Order, ProcessIds, Programs};
 use crate::sim::{Fault, ProcessId};
@@ -152,7 +152,7 @@ impl Director {
             clients.submit(order, &self.programs, proxies)?;
         }
         let next_fault = self.schedule.front().map(|step| step.at);
-        let wake = Instant::earliest(&[self.programs.next_timeout(), next_fault, Some(limit)]);
+        let wake = earliest(&[self.programs.next_timeout(), next_fault, Some(limit)]);
         tokio::select! {
             reply = clients.replies.recv() => {
                 let Some(ClientReply { at, client, call, reply }) = reply else {

@@ -23,7 +23,7 @@ use crate::experiment::Experiment;
 use crate::experiment::java::{HANDLE_METHOD, executable};
 use crate::java::{Bytecode, Clock, Exit, Location, Machine, Source, Stream, ThreadState};
 use crate::message::{Message, message};
-use crate::node::{CallId, Duration, Instant, Reply, Rng};
+use crate::node::{CallId, Duration, Instant, Reply, Rng, earliest};
 use crate::ordered::BTreeMap;
 use crate::script::program::JavaProgram;
 
@@ -275,7 +275,7 @@ impl Program for Java {
     }
 
     fn next_timeout(&self) -> Option<Instant> {
-        self.next_run().into_iter().chain(self.jvm().and_then(|jvm| jvm.deadline)).min()
+        earliest(&[self.next_run(), self.jvm().and_then(|jvm| jvm.deadline)])
     }
 
     fn on_timeout(&mut self, cx: &mut Context<'_>) {

@@ -13,7 +13,7 @@ use super::java;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, PROPERTIES, Usage};
 use crate::client::ProducerSettings;
 use crate::node::{
-    At, CallId, Command, ConsoleInput, Duration, Effect, EffectKind, Exception, Input, Instant, Outbox, Reply,
+    At, CallId, Command, ConsoleInput, Duration, Effect, EffectKind, Exception, Input, Instant, Outbox, Reply, earliest,
 };
 use crate::ordered::BTreeMap;
 
@@ -192,7 +192,7 @@ impl ConsoleProducer {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        self.client.next_timeout().into_iter().chain(self.close_at).min()
+        earliest(&[self.client.next_timeout(), self.close_at])
     }
 }
 

@@ -1,6 +1,7 @@
 //! The positions at which stepping stops.
 
 use super::Story;
+use crate::node::earliest;
 
 /// How far one step goes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Deserialize)]
@@ -25,7 +26,7 @@ impl Story {
             // The position after an event is one more than its ordinal.
             let stop = event + 1;
             if forward && stop > ordinal {
-                nearest = Some(nearest.map_or(stop, |nearest| nearest.min(stop)));
+                nearest = earliest(&[nearest, Some(stop)]);
             } else if !forward && stop < ordinal {
                 nearest = nearest.max(Some(stop));
             }

@@ -7,6 +7,7 @@ use super::{Call, Check, Client, Scope, violation};
 use crate::native::simulation::scenario::{OUTPUT_TOPIC, SHARE_GROUP, TOPIC};
 use crate::node::{
     AcknowledgeType, Command, Instant, Invariant, RecordState, Reply, ShareTransition, TopicPartition, TransitionCause,
+    earliest,
 };
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sim::ProcessId;
@@ -66,7 +67,7 @@ impl ShareGroup {
                 record.acquired_in = record.acquired_in.max(Some(leader.epoch));
                 record.accepted_in.is_some_and(|epoch| epoch <= leader.epoch)
             } else if change.state == RecordState::Acknowledged {
-                record.accepted_in = Some(record.accepted_in.map_or(leader.epoch, |epoch| epoch.min(leader.epoch)));
+                record.accepted_in = earliest(&[record.accepted_in, Some(leader.epoch)]);
                 record.acquired_in > Some(leader.epoch)
             } else {
                 false

@@ -13,7 +13,7 @@ use crate::client::ProducerSettings;
 use crate::message::message;
 use crate::node::{
     At, CallId, Command, Duration, Effect, EffectKind, Input, Instant, Outbox, ProducerRecord, Reply, SliceToken,
-    TransactionCommand,
+    TransactionCommand, earliest,
 };
 use crate::tools::console::{Console, Invocation, Step};
 use crate::tools::embedded::Embedded;
@@ -220,6 +220,6 @@ impl ProducerPerfTest {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        Instant::earliest(&[self.client.next_timeout(), self.wake_at, self.deadline])
+        earliest(&[self.client.next_timeout(), self.wake_at, self.deadline])
     }
 }

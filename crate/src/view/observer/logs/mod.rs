@@ -8,7 +8,7 @@ use super::history::{Append, History, Leadership, PartitionHistory, Send, SendSt
 use crate::config::topic_key;
 use crate::lab::Lab;
 use crate::metadata::PartitionRegistration;
-use crate::node::TopicPartition;
+use crate::node::{TopicPartition, earliest};
 use crate::ordered::BTreeMap;
 use crate::sorting::SharedSort;
 use crate::view::RecordMark;
@@ -267,7 +267,7 @@ impl<'a> Logs<'a> {
             for append in &send.appends {
                 let has_mark = log.entry_at(append.offset).is_some_and(|entry| entry.mark.is_some());
                 if matches!(log.presence(append), Presence::InLog(_)) && !has_mark {
-                    first[original] = Some(first[original].map_or(append, |first| first.min(append)));
+                    first[original] = earliest(&[first[original], Some(append)]);
                     copies.push((original, send, append));
                 }
             }
