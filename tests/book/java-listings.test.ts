@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { type JavaProcess, Session, checkJava, setJavaLibrary } from "../../www/pkg/steplog.js";
 import { readJavaLibrary } from "../../www/scripts/java-library.ts";
 import { root } from "../../www/scripts/root.mjs";
-import { loadEngine } from "../../www/src/bin/experiment.ts";
+import { loadEngine } from "../../www/src/engine/node.ts";
 import { type Sample, samples } from "../java/book/samples.ts";
 
 const CLUSTER = "playground-single";

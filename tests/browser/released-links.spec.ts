@@ -5,7 +5,7 @@ import { gunzipSync, inflateRawSync } from "node:zlib";
 
 import * as engine from "../../www/pkg/steplog.js";
 import { readJavaLibrary } from "../../www/scripts/java-library.js";
-import { loadEngine } from "../../www/src/bin/experiment.js";
+import { loadEngine } from "../../www/src/engine/node.js";
 import { expect, test, type Lab } from "./lab.js";
 
 interface Released {

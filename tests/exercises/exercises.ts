@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { type ExerciseView, Session, compile, setJavaLibrary } from "../../www/pkg/steplog.js";
 import { readJavaLibrary } from "../../www/scripts/java-library.ts";
 import { root } from "../../www/scripts/root.mjs";
-import { loadEngine } from "../../www/src/bin/experiment.ts";
+import { loadEngine } from "../../www/src/engine/node.ts";
 
 export interface ExpectedFailure {
   problem: RegExp;

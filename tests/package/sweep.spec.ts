@@ -5,8 +5,8 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
-import { loadEngine } from "../../www/src/bin/experiment.ts";
 import { planFaults } from "../../www/src/bin/sweep/plan.ts";
+import { loadEngine } from "../../www/src/engine/node.ts";
 import { isWindows } from "../support/platform.mjs";
 import { expect, test } from "./fixtures.ts";
 import { bin, newDirectory, start, steplog } from "./project.ts";

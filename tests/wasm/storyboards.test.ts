@@ -10,7 +10,7 @@ import { readJavaLibrary } from "../../www/scripts/java-library.js";
 import { root } from "../../www/scripts/root.mjs";
 import { storyboardDirectory } from "../../www/scripts/storyboards.js";
 import { knobChoices } from "../../www/src/bin/storyboard-file.js";
-import { loadEngine } from "../../www/src/bin/experiment.js";
+import { loadEngine } from "../../www/src/engine/node.js";
 import { narrow } from "../../www/src/lab/narrow.js";
 import { phasesOf } from "../../www/src/lab/step-animation.js";
 import type { Storyboard, StoryboardIndex } from "../../www/src/lab/storyboards.js";

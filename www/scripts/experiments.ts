@@ -7,7 +7,7 @@ import { type CompiledExperiment, compileCatalog, setJavaLibrary } from "../pkg/
 import { SOURCES_DIRECTORY, compareNames } from "../src/bin/authoring-files.js";
 import { didYouMean } from "../src/bin/command.js";
 import { experimentName, readExperiment } from "../src/bin/experiment-file.js";
-import { loadEngine } from "../src/bin/experiment.js";
+import { loadEngine } from "../src/engine/node.js";
 import type { Catalog, Entry } from "../src/site/catalog.js";
 import type { Curriculum } from "../src/site/curriculum.js";
 import { readJavaLibrary } from "./java-library.js";

@@ -37,7 +37,7 @@ Each command on standard input gets one line in response:
 ${COMMANDS_HELP.map((line) => `  ${line}`).join("\n")}`,
 
   async execute(args) {
-    const options = await brokerOptions(args);
+    const options = brokerOptions(args);
     const advice = "Choose another port with --port, or free ones with --port 0.";
     const cluster = await listeningCluster(options.cluster, { ...options.addresses, advice });
     const stopped = interrupted();
@@ -53,7 +53,7 @@ ${COMMANDS_HELP.map((line) => `  ${line}`).join("\n")}`,
   },
 };
 
-export async function brokerOptions(args: string[]) {
+export function brokerOptions(args: string[]) {
   const { values, positionals } = parse(args, {
     options: {
       brokers: { type: "string" },
@@ -73,7 +73,7 @@ export async function brokerOptions(args: string[]) {
   if (values["memory-limit"] !== undefined) config["steplog.memory.max.bytes"] = bytesOf(values["memory-limit"]);
   return {
     cluster: { brokers, topics, config, record: values.record ?? false },
-    addresses: await listenOptions(values, brokers),
+    addresses: listenOptions(values, brokers),
     untilEof: values["until-eof"] ?? false,
   };
 }

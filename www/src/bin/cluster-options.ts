@@ -4,7 +4,7 @@ import { clientAddresses } from "../cluster/addresses.js";
 import { BROKERS_MAX, type Cluster, startCluster } from "../cluster/cluster.js";
 import { nodePlatform } from "../cluster/node-platform.js";
 import type { ClusterOptions, ListenOptions, TopicOptions } from "../cluster/types.js";
-import { loadClusterEngine } from "../engine/cluster.js";
+import { loadEngine } from "../engine/node.js";
 import { messageOf } from "../error-message.js";
 import { UsageError, integer, pairs, portOf } from "./command.js";
 
@@ -40,17 +40,17 @@ export function clusterOptions(values: { brokers?: string; topic?: string[]; set
 }
 
 /** Without `port`, the brokers take free ports. `portOption` is its name in errors. */
-export async function listenOptions(
+export function listenOptions(
   { port = "0", bind, advertise }: { port?: string; bind?: string; advertise?: string },
   brokers: number,
   portOption = "--port",
-): Promise<ListenOptions> {
+): ListenOptions {
   const options = {
     port: portOf(port, brokers, portOption),
     ...(bind !== undefined && { bind }),
     ...(advertise !== undefined && { advertise }),
   };
-  await loadClusterEngine(nodePlatform.loadWasm);
+  loadEngine();
   try {
     clientAddresses(options, brokers, { port: portOption, bind: "--bind", advertise: "--advertise" });
   } catch (error) {

@@ -102,7 +102,7 @@ async function* linesOf(socket: Socket): AsyncGenerator<string> {
 
 /** Checks that the cluster has the brokers and settings that a test needs, and creates its missing topics. */
 async function prepare(cluster: Cluster, args: string[]): Promise<void> {
-  const { brokers, topics, config } = (await brokerOptions(args)).cluster;
+  const { brokers, topics, config } = brokerOptions(args).cluster;
   const missing = [
     ...(brokers > cluster.brokers.length ? [`--brokers ${brokers}`] : []),
     ...Object.entries(config).flatMap(([key, value]) => (cluster.config[key] === value ? [] : `--set ${key}=${value}`)),

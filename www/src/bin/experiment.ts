@@ -4,9 +4,9 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 
-import * as codecs from "../../pkg/codecs.js";
 import * as engine from "../../pkg/steplog.js";
 import { JAVA_LIBRARY, mayHaveJava } from "../engine/java-library.js";
+import { loadEngine } from "../engine/node.js";
 import { messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
 import { packagedSite } from "../report/packaged-site.js";
@@ -31,12 +31,6 @@ export interface Experiment {
 
 export function readCatalog(): Catalog {
   return JSON.parse(readFileSync(join(packagedSite, "experiments/index.json"), "utf8")) as Catalog;
-}
-
-export function loadEngine(): void {
-  engine.initSync({ module: readFileSync(new URL("../../pkg/steplog_bg.wasm", import.meta.url)) });
-  codecs.initSync({ module: readFileSync(new URL("../../pkg/codecs_bg.wasm", import.meta.url)) });
-  engine.setCodecs(codecs.compress, codecs.decompress);
 }
 
 /** Call `loadEngine` first. */

@@ -3,6 +3,7 @@
 import { existsSync, statSync, watchFile } from "node:fs";
 import { basename, join } from "node:path";
 
+import { loadEngine } from "../engine/node.js";
 import { messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
 import { packagedSite } from "../report/packaged-site.js";
@@ -16,7 +17,7 @@ import {
   listeningCluster,
 } from "./cluster-options.js";
 import { type Command, UsageError, needsNative, oneOf, parse, portOf } from "./command.js";
-import { compileFile, loadEngine } from "./experiment.js";
+import { compileFile } from "./experiment.js";
 import { interrupted } from "./interrupted.js";
 import { LIVE_BROKERS, LIVE_NOTICE, type Live, liveView } from "./live.js";
 import { commandMessages } from "./messages.js";
@@ -101,7 +102,7 @@ async function startBrokers(
   values: { topic?: string[]; set?: string[]; bind?: string; advertise?: string },
 ): Promise<Live> {
   const options = { ...clusterOptions(values), brokers: LIVE_BROKERS };
-  const addresses = await listenOptions({ ...values, port: listen }, LIVE_BROKERS, "--listen");
+  const addresses = listenOptions({ ...values, port: listen }, LIVE_BROKERS, "--listen");
   const advice = "Choose another port with --listen PORT, or free ones with --listen 0.";
   return liveView(await listeningCluster(options, { ...addresses, advice, live: true }));
 }

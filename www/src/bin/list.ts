@@ -4,10 +4,11 @@ import { existsSync } from "node:fs";
 
 import words from "../../../book/search.toml";
 import { isPathQuery, listCommand } from "../../pkg/steplog.js";
+import { loadEngine } from "../engine/node.js";
 import { readSources } from "./authoring-files.js";
 import { type Command, oneOf, parse } from "./command.js";
 import { fileAt } from "./experiment-file.js";
-import { loadEngine, loadExperiment, loadJava } from "./experiment.js";
+import { loadExperiment, loadJava } from "./experiment.js";
 import { printOutput } from "./output.js";
 
 export const list: Command = {

@@ -6,9 +6,10 @@ import { dirname } from "node:path";
 import en from "../../../crate/src/native/cli/new/en.toml";
 import zh from "../../../crate/src/native/cli/new/zh.toml";
 import * as engine from "../../pkg/steplog.js";
+import { loadEngine } from "../engine/node.js";
 import { readSchema, readSources } from "./authoring-files.js";
 import { type Command, oneOf, parse } from "./command.js";
-import { loadEngine, loadJava } from "./experiment.js";
+import { loadJava } from "./experiment.js";
 import { printOutput } from "./output.js";
 
 export const newCommand: Command = {

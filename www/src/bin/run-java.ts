@@ -3,11 +3,12 @@
 import { statSync, writeSync } from "node:fs";
 
 import { checkJavaArguments, isJavaFile, runJavaCommand } from "../../pkg/steplog.js";
+import { loadEngine } from "../engine/node.js";
 import { messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
 import { UsageError } from "./command.js";
 import { readExperiment } from "./experiment-file.js";
-import { loadEngine, loadJava } from "./experiment.js";
+import { loadJava } from "./experiment.js";
 import { printOutput } from "./output.js";
 
 export interface JavaOptions {

@@ -1,6 +1,6 @@
 // The implementation of `Cluster`: each method is a few calls of the engine's clients, or a fault.
 
-import { type ClientRequest, loadClusterEngine, type LoadWasm, type NodeCommand } from "../engine/cluster.js";
+import { type ClientRequest, EmbeddedCluster, type NodeCommand } from "../../pkg/steplog.js";
 import type { Language } from "../messages/language.js";
 import type { Recording } from "../report/write.js";
 import * as check from "./arguments.js";
@@ -21,7 +21,7 @@ import { printWarnings } from "./warnings.js";
 
 /** What differs between a browser and Node. */
 export interface Platform {
-  loadWasm: LoadWasm;
+  loadEngine(): void | Promise<void>;
   createChannel: CreateChannel;
   /** Milliseconds since the Unix epoch. */
   systemTime: () => number;
@@ -73,7 +73,7 @@ export async function startCluster(
     return { ...topic, name: check.text(`topics[${index}].name`, topic.name) };
   });
 
-  const { EmbeddedCluster } = await loadClusterEngine(platform.loadWasm);
+  await platform.loadEngine();
   const clock = new WallClock(startTime, platform.systemTime);
   const engine = new EmbeddedCluster({ ...setup, startTime: clock.startTime });
   const cluster = new Cluster(new EventLoop(engine, clock, platform.createChannel), platform, setup);

@@ -1,7 +1,7 @@
 // `Cluster.consume`: one short-lived consumer that reads up to the end offsets that it finds at its start. With
 // `count`, it repeats that until it has enough records.
 
-import type { FetchedRecord, PartitionOffset } from "../engine/cluster.js";
+import type { FetchedRecord, PartitionOffset } from "../../pkg/steplog.js";
 import { checkOptions, INT32_MAX, oneOf, optionalInteger, properties, text } from "./arguments.js";
 import { CLIENT_DEFAULTS } from "./client-defaults.js";
 import type { EventLoop } from "./event-loop.js";

@@ -1,6 +1,6 @@
 // Runs the simulated cluster in slices on JavaScript's event loop, and turns its replies into promises.
 
-import type { ClientReply, ClientRequest, ClusterEvent, EmbeddedCluster, JavaException } from "../engine/cluster.js";
+import type { ClientReply, ClientRequest, ClusterEvent, EmbeddedCluster, JavaException } from "../../pkg/steplog.js";
 import { KafkaError } from "./kafka-error.js";
 import type { WallClock } from "./wall-clock.js";
 

@@ -1,6 +1,6 @@
 // The package's entry point for browsers.
 
-import { initWasm } from "../engine/load.js";
+import { loadEngine } from "../engine/browser.js";
 import { startCluster } from "./cluster.js";
 import type { Cluster, ClusterOptions } from "./types.js";
 
@@ -10,7 +10,7 @@ export type * from "./types.js";
 /** Starts a Kafka cluster in this page or worker. Resolves when every broker serves and the topics exist. */
 export function createCluster(options?: ClusterOptions): Promise<Cluster> {
   return startCluster(options, {
-    loadWasm: initWasm,
+    loadEngine,
     createChannel: () => new MessageChannel(),
     systemTime: () => Date.now(),
     listen: () => Promise.reject(new Error("listen() needs Node: a browser cannot accept TCP connections")),

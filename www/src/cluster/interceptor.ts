@@ -1,6 +1,6 @@
 // `Cluster.inject` and `Cluster.requests`. The engine checks the keys and their values.
 
-import type { FaultStatus } from "../engine/cluster.js";
+import type { FaultStatus } from "../../pkg/steplog.js";
 import { messageOf } from "../error-message.js";
 import { entries, wrongType } from "./arguments.js";
 import type { EventLoop } from "./event-loop.js";

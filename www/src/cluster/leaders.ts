@@ -1,6 +1,6 @@
 // `Cluster.leader` and `Cluster.moveLeader`.
 
-import type { PartitionMetadata } from "../engine/cluster.js";
+import type { PartitionMetadata } from "../../pkg/steplog.js";
 import { integer } from "./arguments.js";
 import type { EventLoop } from "./event-loop.js";
 import { KafkaError } from "./kafka-error.js";

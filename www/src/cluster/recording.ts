@@ -1,6 +1,6 @@
 // What a cluster with `record` has recorded and found.
 
-import type { EmbeddedCluster } from "../engine/cluster.js";
+import type { EmbeddedCluster } from "../../pkg/steplog.js";
 import { describeFinding, englishFindingMessages } from "../messages/findings.js";
 import type { Recording } from "../report/write.js";
 import type { Finding } from "./types.js";

@@ -1,6 +1,6 @@
 // Rejects a record that would exhaust WebAssembly's memory on its way to a broker. Brokers check their own appends.
 
-import type { ClientReply, ClientRequest } from "../engine/cluster.js";
+import type { ClientReply, ClientRequest } from "../../pkg/steplog.js";
 import { INT32_MAX } from "./arguments.js";
 import type { EventLoop } from "./event-loop.js";
 import { KafkaError } from "./kafka-error.js";

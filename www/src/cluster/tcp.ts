@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { PassThrough } from "node:stream";
 
-import type { ClientAddresses, ClusterEvent, EmbeddedCluster } from "../engine/cluster.js";
+import type { ClientAddresses, ClusterEvent, EmbeddedCluster } from "../../pkg/steplog.js";
 import { clientAddresses } from "./addresses.js";
 import { INT32_MAX } from "./arguments.js";
 import type { Listeners } from "./cluster.js";

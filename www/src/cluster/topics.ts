@@ -1,6 +1,6 @@
 // Topics as the controller has them.
 
-import type { PartitionMetadata } from "../engine/cluster.js";
+import type { PartitionMetadata } from "../../pkg/steplog.js";
 import { text } from "./arguments.js";
 import type { EventLoop } from "./event-loop.js";
 import { KafkaError } from "./kafka-error.js";

@@ -1,6 +1,6 @@
 // Warns of what no call and no real client can report.
 
-import type { ClusterEvent } from "../engine/cluster.js";
+import type { ClusterEvent } from "../../pkg/steplog.js";
 import type { EventLoop } from "./event-loop.js";
 import { CLOCK_TOLERANCE_MS } from "./wall-clock.js";
 

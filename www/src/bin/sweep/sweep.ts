@@ -65,7 +65,7 @@ It prints each run that fails, and then exits with 1. So does an incomplete swee
 Without --check, a run fails if the command does, or if the fault causes a finding of harm.`,
 
   async execute(args) {
-    const { json, junit, ...options } = await optionsOf(args);
+    const { json, junit, ...options } = optionsOf(args);
     const stop = new AbortController();
     void interrupted().then(() => stop.abort());
     // The command does not get the terminal's signals, so even a second Ctrl-C must wait until it has been ended.
@@ -92,9 +92,7 @@ async function saveJunit(path: string, xml: string): Promise<void> {
   }
 }
 
-async function optionsOf(
-  args: string[],
-): Promise<Omit<Sweep, "signal"> & { json: boolean; junit: string | undefined }> {
+function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; junit: string | undefined } {
   const end = args.indexOf("--");
   if (end === -1 || !args[end + 1])
     throw new UsageError("expected -- and then a command, e.g. steplog sweep -- node producer.js");
@@ -144,7 +142,7 @@ async function optionsOf(
     idleMs: 1000 * integer("--idle", idle, 1, TIMEOUT_SECONDS_MAX),
     timeoutMs: 1000 * integer("--timeout", timeout, 1, TIMEOUT_SECONDS_MAX),
     cluster,
-    addresses: await listenOptions(values, cluster.brokers),
+    addresses: listenOptions(values, cluster.brokers),
     kinds,
     apis: api,
     runsMax: integer("--runs", runs, 1, RUNS_MAX),
