@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import * as codecs from "../../www/pkg/codecs.js";
-import { Session, initSync, setCodecs } from "../../www/pkg/steplog.js";
+import { Session, setCodecs } from "../../www/pkg/steplog.js";
 import { root } from "../../www/scripts/root.mjs";
+import { loadEngine } from "../../www/src/engine/node.js";
 
-initSync({ module: readFileSync(join(root, "www/pkg/steplog_bg.wasm")) });
-codecs.initSync({ module: readFileSync(join(root, "www/pkg/codecs_bg.wasm")) });
+loadEngine();
 const experiment = readFileSync(join(root, "www/public/experiments/compression.bin"));
 
 const failure = new RangeError("out of memory");

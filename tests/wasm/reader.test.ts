@@ -6,11 +6,12 @@ import { test } from "node:test";
 
 import * as reader from "../../www/pkg/steplog.js";
 import { root } from "../../www/scripts/root.mjs";
+import { loadEngine } from "../../www/src/engine/node.js";
 
 const read = (path: string): Buffer => readFileSync(join(root, path));
 const source = read("book/experiments/acks-1-loss/experiment.toml").toString();
 
-reader.initSync({ module: readFileSync(join(root, "www/pkg/steplog_bg.wasm")) });
+loadEngine();
 
 test("a file with knobs compiles to the bytes that the site has", () => {
   const compiled = reader.compile("acks-1-loss", "mine.toml", source);

@@ -8,9 +8,10 @@ import { test } from "node:test";
 import { Ajv } from "ajv";
 import { parse, stringify } from "smol-toml";
 
-import { diagnose, initSync, setJavaLibrary, vocabulary } from "../../www/pkg/steplog.js";
+import { diagnose, setJavaLibrary, vocabulary } from "../../www/pkg/steplog.js";
 import { readJavaLibrary } from "../../www/scripts/java-library.js";
 import { root } from "../../www/scripts/root.mjs";
+import { loadEngine } from "../../www/src/engine/node.js";
 
 interface Schema {
   $ref?: string;
@@ -30,7 +31,7 @@ const schema = JSON.parse(read(join(root, "crate/src/native/cli/new/experiment.s
 const ajv = new Ajv({ strictTypes: false, allErrors: true });
 const validate = ajv.compile(schema);
 
-initSync({ module: readFileSync(join(root, "www/pkg/steplog_bg.wasm")) });
+loadEngine();
 setJavaLibrary(readJavaLibrary());
 
 const schemaErrors = (file: unknown): string => (validate(file) ? "" : ajv.errorsText(validate.errors));

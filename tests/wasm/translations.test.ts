@@ -6,11 +6,12 @@ import { test } from "node:test";
 
 import * as engine from "../../www/pkg/steplog.js";
 import { root } from "../../www/scripts/root.mjs";
+import { loadEngine } from "../../www/src/engine/node.js";
 import { messageOf } from "../../www/src/error-message.js";
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 
-engine.initSync({ module: readFileSync(join(root, "www/pkg/steplog_bg.wasm")) });
+loadEngine();
 
 test("an error of the engine has both languages, and names stay as they are", () => {
   const file = `[[client]]\nname = "client"\nkind = "admin"\nprogram = "wait for clint"`;

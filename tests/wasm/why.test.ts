@@ -5,29 +5,19 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import * as codecs from "../../www/pkg/codecs.js";
-import {
-  Session,
-  initSync,
-  setCodecs,
-  setJavaLibrary,
-  type RecordView,
-  type Scene,
-  type Why,
-} from "../../www/pkg/steplog.js";
+import { Session, setJavaLibrary, type RecordView, type Scene, type Why } from "../../www/pkg/steplog.js";
 import { readJavaLibrary } from "../../www/scripts/java-library.js";
 import { root } from "../../www/scripts/root.mjs";
 import { markSentence, markText } from "../../www/src/captions.js";
+import { loadEngine } from "../../www/src/engine/node.js";
 import { sequenceMessages } from "../../www/src/messages/sequence.js";
 import type { Catalog } from "../../www/src/site/catalog.js";
 import { whyQuery } from "../../www/src/views/why/why-query.js";
 import { causeSentence, linkText } from "../../www/src/views/why/why-text.js";
 
 const read = (path: string): Buffer => readFileSync(join(root, "www", path));
-initSync({ module: read("pkg/steplog_bg.wasm") });
+loadEngine();
 setJavaLibrary(readJavaLibrary());
-codecs.initSync({ module: read("pkg/codecs_bg.wasm") });
-setCodecs(codecs.compress, codecs.decompress);
 
 /** Large enough to show every record. */
 const ROOM = { columns: 100_000, chips: 100_000 };
