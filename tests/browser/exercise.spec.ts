@@ -1,6 +1,7 @@
 // An exercise in the page. tests/exercises checks the verdicts of all of them.
 import type { Locator } from "@playwright/test";
 
+import { replaceText } from "./host.js";
 import { PHONE, axeViolations, expect, test, type Lab } from "./lab.js";
 
 const editor = ({ element }: Lab): Locator => element.locator(".cm-content");
@@ -10,12 +11,6 @@ const CURE = "while (running) { for (var r : consumer.poll(Duration.ofSeconds(1)
 async function open(lab: Lab, link = ""): Promise<void> {
   await lab.open("lose-no-order", "", link);
   await expect(editor(lab)).toBeVisible();
-}
-
-/** `fill` would insert the text before the editor has noticed its selection. */
-async function replaceCode(lab: Lab, text: string): Promise<void> {
-  await editor(lab).press("ControlOrMeta+a");
-  await editor(lab).page().keyboard.insertText(text);
 }
 
 test("a check names the crash, and one click opens its run at that line", async ({ lab, page }) => {
@@ -40,12 +35,12 @@ test("a check names the crash, and one click opens its run at that line", async 
 test("the reader's code survives a reload, passes, and is in its link", async ({ lab, page }) => {
   await page.setViewportSize(PHONE);
   await open(lab);
-  await replaceCode(lab, "consumer.pol();");
+  await replaceText(editor(lab), "consumer.pol();");
   await lab.button("Check").click();
   await expect(lab.element.getByRole("list", { name: "Errors" })).toContainText("pol");
   await expect(verdict(lab)).toHaveCount(0);
 
-  await replaceCode(lab, CURE);
+  await replaceText(editor(lab), CURE);
   await page.reload();
   await expect(editor(lab)).toHaveText(CURE);
   await lab.button("Check").click();
@@ -63,7 +58,7 @@ test("the reader's code survives a reload, passes, and is in its link", async ({
 test("a check shows its progress and can be cancelled, and hints come one at a time", async ({ lab }) => {
   await open(lab);
   // A program that polls this often has a long check.
-  await replaceCode(lab, CURE.replace("ofSeconds(1)", "ofMillis(2)"));
+  await replaceText(editor(lab), CURE.replace("ofSeconds(1)", "ofMillis(2)"));
   await lab.button("Check").click();
   await expect(verdict(lab)).toContainText(/Run \d+ of up to \d+/);
   await lab.button("Cancel").click();
@@ -83,7 +78,7 @@ test("a lesson's Java is edited, and then meets the lesson's crash", async ({ la
   await lab.open("worker-threads", 'view="code"');
   await lab.button("Edit").click();
   await expect(editor(lab)).toContainText("newFixedThreadPool");
-  await replaceCode(lab, `consumer.subscribe(List.of("shipments"));\n${CURE}`);
+  await replaceText(editor(lab), `consumer.subscribe(List.of("shipments"));\n${CURE}`);
   await lab.button("Run").click();
   await lab.button("+10 s").click();
   await expect(lab.element.locator(".stdout").last()).toHaveText("shipments-0@2 B1");

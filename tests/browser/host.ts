@@ -84,6 +84,12 @@ export function button(within: Page | Locator, name: string): Locator {
   return within.getByRole("button", { name, exact: true });
 }
 
+/** For CodeMirror. `fill` selects by script, and an update of the editor may put its cursor back before the text comes. */
+export async function replaceText(editor: Locator, text: string): Promise<void> {
+  await editor.press("ControlOrMeta+a");
+  await editor.page().keyboard.insertText(text);
+}
+
 /** Reruns the lab with a setting of its first client. */
 export async function changeSetting(page: Page, key: string, value: string): Promise<void> {
   await page.locator(".knobs > button").click();

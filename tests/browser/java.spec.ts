@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import type { Locator, Page } from "@playwright/test";
 
-import { CSP, button, expect, test } from "./host.js";
+import { CSP, button, expect, replaceText, test } from "./host.js";
 import { axeViolations } from "./lab.js";
 
 const PRODUCER = `for (int i = 1; i <= 2; i++) {
@@ -167,9 +167,10 @@ test("on a phone, the panel shows the newest output and the status", async ({ ho
       await expect(part).toBeInViewport({ ratio: 0.9 });
   };
   await button(page, "+ Java program").click();
-  await panel
-    .getByRole("textbox")
-    .fill('for (int i = 0; i < 10; i++) System.out.println("line " + i);\nThread.sleep(600_000);');
+  await replaceText(
+    panel.getByRole("textbox"),
+    'for (int i = 0; i < 10; i++) System.out.println("line " + i);\nThread.sleep(600_000);',
+  );
   await button(panel, "Run").click();
   await expectVisibleEnd("Running…");
   await button(panel, "Step through").click();
@@ -236,7 +237,7 @@ test("the playground edits a program, keeps it, and leads from a record to its l
   await page.getByRole("tab", { name: "Java" }).click();
   await expect(editor).toContainText("props.getProp");
 
-  await editor.fill(PRODUCER);
+  await replaceText(editor, PRODUCER);
   await button(panel, "Run").click();
   await expect(panel.getByRole("status")).toHaveText("Finished.");
   await page.reload();

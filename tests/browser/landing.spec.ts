@@ -2,7 +2,7 @@
 import AxeBuilder from "@axe-core/playwright";
 
 import type { Catalog } from "../../www/src/site/catalog.js";
-import { SITE, button, changeSetting, expect, test as base, nextButton } from "./host.js";
+import { SITE, button, changeSetting, expect, test as base, nextButton, replaceText } from "./host.js";
 
 const test = base.extend<{ catalog: Catalog; landing: string }>({
   catalog: async ({ request }, use) => use((await (await request.get("/experiments/index.json")).json()) as Catalog),
@@ -96,12 +96,13 @@ test("a lesson links to its exercise, which is marked once it passes", async ({ 
   await button(page, "Check").click();
   await expect(page.locator("step-lab")).toContainText("was never billed");
   await expect(solved).toHaveCount(0);
-  await page.locator(".cm-content").press("ControlOrMeta+a");
-  await page.keyboard.press("Delete");
-  await page.keyboard.insertText(`while (running) {
+  await replaceText(
+    page.locator(".cm-content"),
+    `while (running) {
     consumer.poll(Duration.ofMillis(200)).forEach(record -> handle(record));
     consumer.commitSync();
-  }`);
+  }`,
+  );
   await button(page, "Check").click();
   await expect(solved).toHaveText(["Lose no order"], { timeout: 20_000 });
 });

@@ -2,6 +2,7 @@
 import { readFile } from "node:fs/promises";
 import type { Locator } from "@playwright/test";
 
+import { replaceText } from "./host.js";
 import { COLUMN, PHONE, axeViolations, expect, test, type Lab } from "./lab.js";
 
 const PLAYGROUND = 'mode="playground"';
@@ -25,12 +26,6 @@ async function send(lab: Lab, record: string): Promise<void> {
 async function type(lab: Lab, line: string): Promise<void> {
   await entry(lab).fill(line);
   await entry(lab).press("Enter");
-}
-
-async function replaceText(editor: Locator, text: string): Promise<void> {
-  await editor.press("Control+a");
-  await editor.press("Backspace");
-  await editor.page().keyboard.insertText(text);
 }
 
 async function downloaded(lab: Lab, button: string): Promise<string> {
@@ -255,7 +250,7 @@ test("the caption says that a Java producer waits for metadata only until its re
   await type(lab, "kafka-topics.sh --bootstrap-server localhost:9092 --create --topic orders");
   await expect(output(lab)).toContainText("Created topic orders.");
   await lab.button("+ Java program").click();
-  await lab.element.locator(".cm-content").fill('producer.send(new ProducerRecord<>("orders", "fig")).get();');
+  await replaceText(lab.element.locator(".cm-content"), 'producer.send(new ProducerRecord<>("orders", "fig")).get();');
   await lab.element.locator("step-java-panel").getByRole("button", { name: "Run", exact: true }).click();
   await expect(lab.element.locator("step-java-panel").getByRole("status")).toHaveText("Finished.");
   await expect(lab.element.locator(".activity")).not.toContainText("metadata");
