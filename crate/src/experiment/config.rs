@@ -198,8 +198,8 @@ impl ClientKind {
     pub(crate) fn known_keys(self) -> Vec<KnownKey> {
         match self {
             ClientKind::Producer => ProducerSettings::known_keys(),
-            // A share consumer rejects some of these.
-            ClientKind::Consumer | ClientKind::ShareConsumer => ConsumerSettings::known_keys(),
+            ClientKind::Consumer => ConsumerSettings::known_keys(),
+            ClientKind::ShareConsumer => ShareConsumerSettings::known_keys(),
             ClientKind::Admin | ClientKind::Raw => AdminConfig::known_keys(),
         }
     }

@@ -101,8 +101,7 @@ impl Consumers {
 impl Findings {
     /// Since the last [`Findings::reset_traffic`].
     pub fn traffic(&self) -> Traffic {
-        let Consumers { fetched, groups } = &self.consumers;
-        let consumers = groups.iter().filter_map(|(group, partitions)| self.progress(group, partitions)).collect();
+        let (fetched, consumers) = (self.consumers.fetched, self.consumer_progress());
         let (mut uncommitted, mut dropped, mut delivered) = (0, BTreeSet::<u64>::new(), Vec::new());
         for SentBatch { id, payloads } in self.sent.0.iter().flatten() {
             match self.writes.locate(*id) {
@@ -115,7 +114,11 @@ impl Findings {
             }
         }
         delivered.into_iter().flatten().for_each(|payload| _ = dropped.remove(payload));
-        Traffic { written: self.writes.written, uncommitted, dropped: dropped.len(), fetched: *fetched, consumers }
+        Traffic { written: self.writes.written, uncommitted, dropped: dropped.len(), fetched, consumers }
+    }
+
+    pub(crate) fn consumer_progress(&self) -> Vec<ConsumerProgress> {
+        self.consumers.groups.iter().filter_map(|(group, partitions)| self.progress(group, partitions)).collect()
     }
 
     pub fn reset_traffic(&mut self) {

@@ -19,15 +19,9 @@ impl Client {
         Client { name: name.to_owned(), kind: ClientKind::Consumer, config }
     }
 
-    /// The error has the program's compile errors.
-    pub(super) fn for_java(name: &str, files: &[Source], config: &BTreeMap<String, String>) -> Check<Client> {
-        let code = executable(files, config, &BTreeMap::new()).map_err(|errors| {
-            let locate = |CompileError { source, line, message, .. }| {
-                Message::verbatim(format!("{}:{line}", files[source].name)).with_detail(&message)
-            };
-            Message::joined(errors.into_iter().map(locate).collect(), "\n")
-        })?;
-        Ok(Client { name: name.to_owned(), kind: kind_of(&code), config: config.clone() })
+    pub(super) fn for_java(name: &str, files: &[Source]) -> Check<Client> {
+        let config = BTreeMap::new();
+        Ok(Client { name: name.to_owned(), kind: java_kind(files, &config, &config)?, config })
     }
 
     /// The client, and the settings that belong to its group.
@@ -43,6 +37,21 @@ impl Client {
         let mode = if acknowledgement == Acknowledgement::Implicit { "implicit" } else { "explicit" };
         client.config.insert(ACKNOWLEDGEMENT_MODE.to_owned(), mode.to_owned());
         (client, of_group)
+    }
+}
+
+/// What a Java program is drawn as, or its compile errors.
+pub(super) fn java_kind(
+    files: &[Source],
+    config: &BTreeMap<String, String>,
+    fixed: &BTreeMap<String, String>,
+) -> Check<ClientKind> {
+    let locate = |CompileError { source, line, message, .. }| {
+        Message::verbatim(format!("{}:{line}", files[source].name)).with_detail(&message)
+    };
+    match executable(files, config, fixed) {
+        Ok(code) => Ok(kind_of(&code)),
+        Err(errors) => Err(Message::joined(errors.into_iter().map(locate).collect(), "\n")),
     }
 }
 

@@ -1,6 +1,6 @@
 //! Whether a control applies to the run as it is now, and the limits that keep a scenario small enough for a page.
 
-use super::added_clients::ACKNOWLEDGEMENT_MODE;
+use super::added_clients::{ACKNOWLEDGEMENT_MODE, java_kind};
 use super::scenario::{Scenario, Setting};
 use crate::config::{BROKER_KEYS, BrokerConfigs, ConfigError, check_broker_change, check_topic_configs};
 use crate::console::{Check, Console};
@@ -268,12 +268,8 @@ impl<'a> Checks<'a> {
         })?;
         let experiment = self.scenario.experiment();
         match experiment.java_program(name).zip(experiment.client(name)) {
-            Some((program, client)) => {
-                let mut config = client.config.clone();
-                config.retain(|key, _| !program.fixed.contains_key(key));
-                Client::for_java(name, files, &config).map(drop)
-            }
-            None => self.check_new_client(&Client::for_java(name, files, &BTreeMap::new())?.before_run(true)),
+            Some((program, client)) => java_kind(files, &client.config, &program.fixed).map(drop),
+            None => self.check_new_client(&Client::for_java(name, files)?.before_run(true)),
         }
     }
 

@@ -174,7 +174,7 @@ impl Execution<'_> {
         };
         let program = program.into_program(&name);
         let Ok(index) = self.scenario.client_named(&name) else {
-            return self.add_client(Client::for_java(&name, &files, &BTreeMap::new())?, Some(program));
+            return self.add_client(Client::for_java(&name, &files)?, Some(program));
         };
         let experiment = self.scenario.programs.experiment_mut();
         experiment.programs.iter_mut().filter(|old| old.client == name).for_each(|old| *old = program.clone());

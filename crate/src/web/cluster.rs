@@ -12,7 +12,7 @@ use crate::disk::wasm_memory;
 use crate::embedded::{BrokerStatus, Cluster, Setup, SocketInput};
 use crate::experiment::{BadConfig, ClientKind, NodeCommand};
 use crate::findings::Finding;
-use crate::findings::traffic::Traffic;
+use crate::findings::traffic::{ConsumerProgress, Traffic};
 use crate::gateway::{AddressOptions, ClientAddresses};
 use crate::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
 use crate::message::Message;
@@ -190,6 +190,11 @@ impl EmbeddedCluster {
 
     pub fn traffic(&mut self) -> Result<Ts<Traffic>> {
         to_js(self.0.findings_mut()?.traffic())
+    }
+
+    #[wasm_bindgen(js_name = consumerProgress)]
+    pub fn consumer_progress(&mut self) -> Result<Vec<Ts<ConsumerProgress>>> {
+        list_to_js(self.0.findings_mut()?.consumer_progress())
     }
 
     #[wasm_bindgen(js_name = resetTraffic)]

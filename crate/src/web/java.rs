@@ -10,11 +10,15 @@ use crate::experiment::java::jvm_files;
 use crate::java::Source;
 use crate::ordered::BTreeMap;
 use crate::view::java_editor::{JavaCheck, JavaCompletions};
-use crate::view::session::{CreatedConfig, FoundStop, JavaProcess, StopQuery};
+use crate::view::session::{FoundStop, JavaProcess, StopQuery};
 
 /// The first is the program, and the others have classes that it may use.
 #[derive(Serialize, Deserialize, Tsify)]
 pub struct JavaSources(Vec<Source>);
+
+/// Keys and values.
+#[derive(Serialize, Tsify)]
+pub struct CreatedConfig(Vec<(String, String)>);
 
 #[wasm_bindgen(js_name = checkJava)]
 pub fn check_java(sources: Ts<JavaSources>) -> Result<Ts<JavaCheck>> {
@@ -48,7 +52,7 @@ impl Session {
 
     #[wasm_bindgen(js_name = createdConfig)]
     pub fn created_config(&self, client: &str) -> Result<Option<Ts<CreatedConfig>>> {
-        self.0.created_config(client).map(to_js).transpose()
+        self.0.created_config(client).map(CreatedConfig).map(to_js).transpose()
     }
 
     #[wasm_bindgen(js_name = jvmFiles)]

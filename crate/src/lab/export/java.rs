@@ -4,7 +4,6 @@ use super::{Export, free_name};
 use crate::experiment::{Client, ClientCommand};
 use crate::java::Source;
 use crate::node::Duration;
-use crate::ordered::BTreeMap;
 use crate::script::program::JavaProgram;
 
 /// One start of a program.
@@ -27,7 +26,7 @@ impl Export<'_> {
             self.java.iter().any(|start| start.client.name == new)
                 || new != name && self.lab.experiment().client(new).is_some()
         };
-        let client = Client::for_java(&free_name(name, is_taken), &files, &BTreeMap::new()).map_err(|_| what())?;
+        let client = Client::for_java(&free_name(name, is_taken), &files).map_err(|_| what())?;
         self.java.push(JavaStart {
             name: name.to_owned(),
             client,

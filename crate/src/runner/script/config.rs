@@ -9,13 +9,7 @@ pub(super) fn setting(client: &Client, key: &str) -> Option<String> {
     if let Some(given) = client.config.get(key) {
         return Some(given.clone());
     }
-    let keys = match client.kind {
-        ClientKind::Producer => ProducerSettings::known_keys(),
-        ClientKind::Consumer => ConsumerSettings::known_keys(),
-        ClientKind::ShareConsumer => ShareConsumerSettings::known_keys(),
-        ClientKind::Admin | ClientKind::Raw => AdminConfig::known_keys(),
-    };
-    keys.into_iter().find(|known| known.name == key)?.default
+    client.kind.known_keys().into_iter().find(|known| known.name == key)?.default
 }
 
 /// Why a client's constructor fails, if it does.

@@ -64,11 +64,6 @@ pub struct PrintedLine {
     pub is_error: bool,
 }
 
-/// Keys and values.
-#[derive(Debug, Clone, Serialize)]
-#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-pub struct CreatedConfig(Vec<(String, String)>);
-
 /// The nearest stop of a program among the computed events.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -134,11 +129,12 @@ impl Session {
     }
 
     /// The settings of a client that a Java program has created, at the position or else later in the run.
-    pub fn created_config(&self, client: &str) -> Option<CreatedConfig> {
+    #[cfg(target_arch = "wasm32")]
+    pub(crate) fn created_config(&self, client: &str) -> Option<Vec<(String, String)>> {
         let run = self.run().ok()?;
         [run.lab(), run.frontier()].into_iter().find_map(|lab| {
             let (index, client) = lab.experiment().clients.iter().enumerate().find(|(_, it)| it.name == client)?;
-            lab.programs().has_been_created(index).then(|| CreatedConfig(lab.config_of(client).into_iter().collect()))
+            lab.programs().has_been_created(index).then(|| lab.config_of(client).into_iter().collect())
         })
     }
 

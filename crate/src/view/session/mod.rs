@@ -32,7 +32,7 @@ pub use controls::{ClientControls, Controls, JournalEntry, NodeControls};
 pub use error::SessionError;
 #[doc(hidden)]
 pub use exercise::ExerciseView;
-pub use java::{CreatedConfig, FoundStop, JavaProcess, JavaState, PrintedLine, StopQuery};
+pub use java::{FoundStop, JavaProcess, JavaState, PrintedLine, StopQuery};
 pub use lesson_info::{ClientInfo, CodeView, JavaView, KnobInfo, KnobValueInfo, LessonInfo, OpeningInfo, TopicInfo};
 pub use recorded::RecordingInfo;
 pub use sequence::{FrameOutcome, FrameView, MarkView, SequenceView};

@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::client::config::KnownKey;
-use crate::client::{AdminConfig, ConsumerSettings, ProducerSettings, ShareConsumerSettings};
 use crate::config::{BROKER_KEYS, Key, TOPIC_KEYS, Table};
+use crate::experiment::ClientKind;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -34,10 +34,10 @@ pub struct SettingKey {
 /// The keys that have an effect here.
 pub fn setting_keys(kind: SettingKind) -> Vec<SettingKey> {
     match kind {
-        SettingKind::Producer => client_keys(ProducerSettings::known_keys()),
-        SettingKind::Consumer => client_keys(ConsumerSettings::known_keys()),
-        SettingKind::ShareConsumer => client_keys(ShareConsumerSettings::known_keys()),
-        SettingKind::Admin => client_keys(AdminConfig::known_keys()),
+        SettingKind::Producer => client_keys(ClientKind::Producer),
+        SettingKind::Consumer => client_keys(ClientKind::Consumer),
+        SettingKind::ShareConsumer => client_keys(ClientKind::ShareConsumer),
+        SettingKind::Admin => client_keys(ClientKind::Admin),
         SettingKind::Topic => server_keys(TOPIC_KEYS),
         SettingKind::Broker => server_keys(BROKER_KEYS),
     }
@@ -52,14 +52,14 @@ fn server_keys(table: Table) -> Vec<SettingKey> {
     table.keys().filter(|key| key.is_acted_on() && !key.is_internal()).map(setting).collect()
 }
 
-fn client_keys(keys: Vec<KnownKey>) -> Vec<SettingKey> {
+fn client_keys(kind: ClientKind) -> Vec<SettingKey> {
     let setting = |key: KnownKey| SettingKey {
         key: key.name.to_owned(),
         values: client_values(&key).iter().copied().map(str::to_owned).collect(),
         default: key.default,
     };
     // The simulator sets `bootstrap.servers`.
-    keys.into_iter().filter(|key| key.acts && key.name != "bootstrap.servers").map(setting).collect()
+    kind.known_keys().into_iter().filter(|key| key.acts && key.name != "bootstrap.servers").map(setting).collect()
 }
 
 fn client_values(key: &KnownKey) -> &'static [&'static str] {

@@ -42,7 +42,7 @@ export class Activity {
     if (state !== this.#state) [this.#state, this.#changedAt] = [state, performance.now()];
     const idleMs = performance.now() - this.#changedAt;
     if (idleMs < ms) return false;
-    const { consumers } = engine.traffic();
+    const consumers = engine.consumerProgress();
     // A rebalance can wait a whole session for a member that its client has abandoned after a fault.
     const rebalancing = groups.filter(({ state, members }) => state !== "Stable" && members.length > 0);
     if (rebalancing.some(({ id }) => consumers.find(({ group }) => group === id)?.lag !== 0)) return false;

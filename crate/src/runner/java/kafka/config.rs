@@ -38,6 +38,8 @@ fn config_type(key: &KnownKey) -> &'static str {
 
 /// Each key's name, type and default.
 pub(super) fn known_keys(kind: ClientKind) -> Data {
+    // Kafka's ShareConsumerConfig extends ConsumerConfig, and so defines the keys that it rejects.
+    let kind = if kind.is_consumer() { ClientKind::Consumer } else { kind };
     Data::List(kind.known_keys().into_iter().map(|key| list![key.name, config_type(&key), key.default]).collect())
 }
 
