@@ -39,11 +39,13 @@
 
 #[doc(hidden)]
 pub mod broker;
+mod checker;
 #[doc(hidden)]
 pub mod client;
 #[cfg(not(target_arch = "wasm32"))]
 #[doc(hidden)]
 pub mod codecs;
+mod commands;
 #[cfg(any(test, all(target_arch = "wasm32", feature = "compact-maps")))]
 #[doc(hidden)]
 pub mod compact;
@@ -60,6 +62,7 @@ pub mod experiment;
 #[doc(hidden)]
 pub mod findings;
 mod gateway;
+mod history;
 mod intercept;
 mod java;
 mod lab;
@@ -79,6 +82,7 @@ pub mod record;
 mod runner;
 mod script;
 pub mod server;
+mod session;
 mod sh;
 pub mod sim;
 mod sorting;

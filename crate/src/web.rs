@@ -1,4 +1,4 @@
-//! The wasm-bindgen interface: a thin layer over [`crate::view::session`]. `tsify` generates the TypeScript types.
+//! The wasm-bindgen interface: a thin layer over [`crate::session`]. `tsify` generates the TypeScript types.
 //!
 //! Times, ordinals and indices are JavaScript numbers. Every error is thrown as an `Error`.
 
@@ -25,14 +25,20 @@ use web_sys::Performance;
 
 use crate::disk::wasm_memory;
 use crate::experiment::Lesson;
+use crate::history::action::UserAction;
+use crate::history::story::StepKind;
+use crate::history::why::WhyQuery;
 use crate::message::Message;
 use crate::ordered::BTreeMap;
-use crate::view::scope::Scope;
-use crate::view::session::{
-    self, BranchInfo, ChallengeView, Checks, CodeView, LessonInfo, MarkView, Position, Progress, SequenceView, Series,
-    SettingKey, SettingKind, TimelineInfo, Why, WhyQuery,
+use crate::session::{
+    self, BranchInfo, ChallengeView, Checks, CodeView, LessonInfo, Position, Progress, Series, SettingKey, SettingKind,
+    Shot, TimelineInfo,
 };
-use crate::view::{Field, Inspected, Scene, SceneOptions, Shot, StepKind, UserAction};
+use crate::view::inspect::{Field, Inspected};
+use crate::view::scene::{Scene, SceneOptions};
+use crate::view::scope::Scope;
+use crate::view::sequence::{MarkView, SequenceView, latest_marks};
+use crate::view::why::Why;
 
 type Result<T = ()> = std::result::Result<T, error::Thrown>;
 
@@ -211,7 +217,7 @@ impl Session {
 
     #[wasm_bindgen(js_name = latestMarks)]
     pub fn latest_marks(&self) -> Result<Vec<Ts<MarkView>>> {
-        list_to_js(self.0.latest_marks()?)
+        list_to_js(latest_marks(self.0.run()?))
     }
 
     pub fn code(&self, client: &str) -> Result<Ts<CodeView>> {
@@ -219,7 +225,7 @@ impl Session {
     }
 
     pub fn checks(&self) -> Result<Ts<Checks>> {
-        to_js(self.0.checks()?)
+        to_js(self.0.check_results()?)
     }
 
     pub fn frame(&self, id: usize) -> Result<Ts<Bytes>> {
@@ -227,7 +233,7 @@ impl Session {
     }
 
     pub fn why(&self, query: Ts<WhyQuery>) -> Result<Ts<Why>> {
-        to_js(self.0.explain(&query.to_rust()?)?)
+        to_js(Why::of(self.0.run()?, &query.to_rust()?))
     }
 
     /// The trace hash at the position. At the end it is the one that `steplog run --json` prints.

@@ -139,7 +139,7 @@ for (const release of RELEASES) {
   });
 }
 
-// Otherwise the engine could place only the first action of a version 1 link: see crate/src/view/link/version_1.rs.
+// Otherwise the engine could place only the first action of a version 1 link: see crate/src/session/link/version_1.rs.
 test("every experiment of release 0.1.0 still has the event numbers that its links use", () => {
   test.slow();
   loadEngine();

@@ -1,6 +1,7 @@
 //! Where two branches first differ: the first mark that one has and the other lacks, or has at another time.
 
-use crate::view::{Mark, MarkKind, Story};
+use crate::history::kinds::MarkKind;
+use crate::history::story::{Mark, Story};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Difference {

@@ -1,10 +1,10 @@
 //! Share links in a viewer.
 
 use super::viewer::Viewer;
+use crate::history::action::{Entry, Target, UserAction};
+use crate::history::run::Placement;
 use crate::lab::Setting;
-use crate::view::action::{Entry, Target, UserAction};
-use crate::view::link::{ACTIONS_MAX, Translation};
-use crate::view::run::Placement;
+use crate::session::link::{ACTIONS_MAX, Translation};
 
 impl Viewer {
     /// The actions that led to the current branch, as a share link holds them.
@@ -15,7 +15,7 @@ impl Viewer {
 
     /// Applies the actions of a share link in order, at most 100, and returns how many were applied. It stops at the
     /// first that is malformed or has no counterpart in this run, because later ones depend on it. Knobs, topic
-    /// settings, broker settings and direct control need a [`crate::view::session::Session`].
+    /// settings, broker settings and direct control need a [`crate::session::Session`].
     pub fn apply_link(&mut self, actions: &[String]) -> usize {
         actions.iter().take(ACTIONS_MAX).map_while(|action| self.apply_action(action)).count()
     }

@@ -4,18 +4,21 @@
 //!
 //! | Module | Released as | Replaced by |
 //! |---|---|---|
-//! | `viewer`, `links`, `difference` | `view::Viewer` | `view::session::Session` |
+//! | `viewer`, `links`, `difference` | `view::Viewer` | `session::Session` |
 //! | `state` | `Viewer::state` | `Session::scene` |
-//! | `session` | `Session::segment` | `Session::directory` |
+//! | `view` | paths below `view` | `history`, `view`, `session` and `commands` |
+//! | `sequence`, `why`, `checks` | marks, links and violations as a kind and two numbers | their typed events |
+//! | `session`, `run` | `Session::segment` | `Session::directory` |
 //! | `embedded`, `experiment`, `lab`, `script`, `session` | functions whose errors are English text | those that fail with a `Message` |
-//! | `story` | `view::RecordState`, methods of `Story` and `RecordStory` | `Session::sequence`, `Session::scene` |
-//! | `timeline` | `sim::Timeline`, `sim::Journal` | `view::session::Session` |
+//! | `story` | `view::RecordState`, methods of `Story` and `RecordStory` | `view::sequence`, `Session::scene` |
+//! | `timeline` | `sim::Timeline`, `sim::Journal` | `session::Session` |
 //! | `trace` | `sim::why`, methods of `Event`, `Store` and `Invariants` | `sim::causes` |
 //! | `command_line` | `tools::command_line::parse`, `ToolKind::ALL` | the console of `Session` |
 //! | `renamed` | earlier names of methods | the method that each one calls |
 //! | `sorted` | `sorted` | `ordered` |
 //! | `small_crc32c` | `small_crc32c` | `checksum` |
 
+mod checks;
 pub mod command_line;
 pub mod difference;
 mod embedded;
@@ -23,14 +26,18 @@ mod experiment;
 mod lab;
 mod links;
 mod renamed;
+mod run;
 pub mod script;
+mod sequence;
 mod session;
 pub mod sorted;
 pub mod state;
 pub mod story;
 pub mod timeline;
 pub mod trace;
+pub mod view;
 pub mod viewer;
+mod why;
 
 pub mod small_crc32c {
     pub use crc32c::{crc32c, crc32c_append};

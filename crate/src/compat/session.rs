@@ -1,9 +1,10 @@
 //! Released methods of [`Session`] that the page no longer calls.
 
 use crate::experiment::Lesson;
+use crate::history::action::UserAction;
 use crate::ordered::BTreeMap;
-use crate::view::session::{Progress, Session, SessionError};
-use crate::view::{Inspected, UserAction};
+use crate::session::{Progress, Session, SessionError};
+use crate::view::inspect::Inspected;
 
 impl Session {
     /// Nothing is simulated yet. `seed` replaces the experiment's own, and a knob that is not named has its default.

@@ -4,13 +4,15 @@ use bytes::Bytes;
 use serde::Serialize;
 
 use super::viewer::Viewer;
+use crate::history::state::{
+    GroupView, MarkerView, RowView, TransactionView, batches_from, database, groups, marker, segments, transactions,
+    uncommitted_rows,
+};
 use crate::lab::Lab;
 use crate::node::TopicPartition;
 use crate::ordered::BTreeSet;
 use crate::record::Batch;
 use crate::runner::ProcessedRecord;
-use crate::view::state::{batches_from, database, groups, marker, segments, transactions, uncommitted_rows};
-use crate::view::{GroupView, MarkerView, RowView, TransactionView};
 
 /// See [`Viewer::state`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

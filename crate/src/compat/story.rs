@@ -1,9 +1,9 @@
 //! Stories of whole runs, and summaries of their rows.
 
+use crate::history::story::{RecordStory, Story, StoryBuilder};
 use crate::lab::Lab;
 use crate::node::{EventId, Instant};
 use crate::sim::{Event, Events};
-use crate::view::{RecordStory, Story, StoryBuilder};
 
 /// Events in the order of their ordinals.
 struct EventList<'a>(&'a [&'a Event]);

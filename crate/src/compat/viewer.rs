@@ -4,14 +4,18 @@
 
 use super::difference::Difference;
 use super::story::RecordState;
+use super::why::{self, WhyLink};
 use crate::broker::PartitionEnds;
 use crate::experiment::{BadConfig, Experiment, Presentation, Report, RunMode};
+use crate::history::run::{Intervention, Run, WarmUp};
+use crate::history::story::{FrameRow, RecordStory, StepKind, Story};
+use crate::history::unplayable::Unplayable;
 use crate::lab::{Lab, Setting};
 use crate::metadata::PartitionRegistration;
 use crate::script::expression::{Expr, Value};
 use crate::sim::{FrameAction, ProcessId, ReplayDiverged, WriteId};
-use crate::view::run::{Intervention, Run, WarmUp};
-use crate::view::{FrameRow, Inspected, RecordStory, Scene, SceneOptions, StepKind, Story, Unplayable, WhyLink};
+use crate::view::inspect::{self, Inspected};
+use crate::view::scene::{Scene, SceneOptions};
 
 /// One branch of the run.
 pub struct BranchShown {
@@ -290,7 +294,7 @@ impl Viewer {
 
     /// The bytes of one of the story's frames, with their fields.
     pub fn frame(&self, index: usize) -> Option<Inspected> {
-        self.run().frame(index)
+        inspect::frame_of(self.run(), index)
     }
 
     /// The active segment of a shown partition on its leader's disk at the position.
@@ -315,7 +319,7 @@ impl Viewer {
 
     /// The chain of causes of what is known of a record at the position.
     pub fn why(&self, record: usize) -> Vec<WhyLink> {
-        self.run().why(record).iter().map(|link| link.released()).collect()
+        why::links(self.run(), record).iter().map(WhyLink::of).collect()
     }
 
     /// Records that have been sent at the position.

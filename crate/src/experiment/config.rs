@@ -163,7 +163,7 @@ impl Experiment {
 
     /// The clients as their processes are before the run.
     pub(crate) fn initial_clients(&self) -> impl Iterator<Item = super::Client> {
-        self.clients.iter().map(|client| client.before_run(self.java_program(&client.name).is_some()))
+        self.clients.iter().map(|client| client.before_run(self.is_created_by_program(&client.name)))
     }
 
     /// Validates the configuration of every node and client.
@@ -207,8 +207,8 @@ impl ClientKind {
 
 impl super::Client {
     /// A placeholder stands for a Java program's client, until the program creates that with settings of its own.
-    pub(crate) fn before_run(&self, is_java: bool) -> super::Client {
-        match is_java {
+    pub(crate) fn before_run(&self, is_created_by_program: bool) -> super::Client {
+        match is_created_by_program {
             true => super::Client { name: self.name.clone(), kind: ClientKind::Raw, config: BTreeMap::new() },
             false => self.clone(),
         }

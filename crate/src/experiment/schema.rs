@@ -5,6 +5,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::fault::Fault;
+use crate::message::Language;
 use crate::node::{Duration, Rule};
 use crate::ordered::BTreeMap;
 use crate::record::Codec;
@@ -18,6 +19,15 @@ use crate::script::{Client, Topic};
 pub struct Text {
     pub en: String,
     pub zh: String,
+}
+
+impl Language {
+    pub(crate) fn of(self, text: &Text) -> &str {
+        match self {
+            Language::English => &text.en,
+            Language::Chinese => &text.zh,
+        }
+    }
 }
 
 /// One experiment. Its times are measured from t = 0, the first `send()` after the warm-up.
@@ -52,7 +62,7 @@ impl Experiment {
         let clients = self.clients.iter().map(|client| &client.config);
         let values = nodes.chain(topics).chain(clients).flat_map(BTreeMap::values);
         let lines = self.programs.iter().flat_map(|program| &program.lines);
-        let mut files = self.programs.iter().filter_map(Program::java_source).flat_map(|java| &java.files);
+        let mut files = self.programs.iter().filter_map(|program| program.source().java()).flat_map(|java| &java.files);
         values.chain(lines).any(|text| Codec::ALL.iter().any(|codec| text.contains(codec.name())))
             || files.any(|file| may_name_codec(&file.text) || may_name_codec(&file.setup))
     }
@@ -247,6 +257,11 @@ impl Experiment {
 
     pub fn program_of(&self, client: &str) -> Option<&Program> {
         self.programs.iter().find(|program| program.client == client)
+    }
+
+    /// Whether the client's own program creates it.
+    pub(crate) fn is_created_by_program(&self, client: &str) -> bool {
+        self.program_of(client).is_some_and(Program::creates_clients)
     }
 
     /// Every value of a client setting, in the clients' configs and in `restart` statements.

@@ -157,7 +157,7 @@ impl Execution<'_> {
     // --- clients ---
 
     fn add_client(&mut self, client: Client, program: Option<Program>) -> Check {
-        let initial = client.before_run(program.as_ref().and_then(Program::java_source).is_some());
+        let initial = client.before_run(program.as_ref().is_some_and(Program::creates_clients));
         self.scenario.cluster.add_client(self.scenario.programs.experiment(), &initial, self.event)?;
         let experiment = self.scenario.programs.experiment_mut();
         experiment.clients.push(client);

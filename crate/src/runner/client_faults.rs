@@ -78,7 +78,7 @@ impl Programs {
                     self.processes[owner].begin_after_boot(true);
                 }
             } else if !self.processes[owner].is_running() {
-                self.start_java(owner);
+                self.processes[owner].begin(true);
             }
         }
     }

@@ -30,8 +30,8 @@ impl Programs {
     pub(crate) fn client_commands(&self, client: usize) -> Vec<ClientCommand> {
         let owner = self.owner_of(client);
         match self.direct(client) {
-            _ if let Some(java) = self.java(owner) => match self.processes[owner].is_running() {
-                true if java.is_interrupted() => vec![ClientCommand::Crash, ClientCommand::Restart],
+            _ if self.is_started_by_program(owner) => match self.processes[owner].is_running() {
+                true if self.lifecycle(owner).is_interrupted => vec![ClientCommand::Crash, ClientCommand::Restart],
                 true => ClientCommand::ALL.to_vec(),
                 false => vec![ClientCommand::Restart],
             },
@@ -64,7 +64,7 @@ impl Programs {
 
     /// The reader's, or else the program's. `None` if the client's program handles no records.
     pub(crate) fn processing_time(&self, client: usize) -> Option<Duration> {
-        let own = self.outline(client).processing_time?;
+        let own = self.handles_records(client).then(|| self.outline(client).processing_time)?;
         Some(self.direct(client)?.processing_time().unwrap_or(own))
     }
 
@@ -101,10 +101,10 @@ impl Programs {
         self.start(index, action, out);
     }
 
-    /// Ends a Java program, and starts the one that has replaced it in the experiment.
+    /// Ends a program, and starts the one that has replaced it in the experiment.
     pub(crate) fn start_replacement(&mut self, client: usize, action: usize, out: &mut Vec<Order>) {
         self.kill(client, out);
-        self.load_java(client);
+        self.programs[client] = self.instantiate(client_name(&self.experiment, client));
         self.start(client, action, out);
     }
 
@@ -151,10 +151,11 @@ impl Programs {
     ) {
         let owner = self.owner_of(client);
         match command {
-            ClientCommand::Close if self.java(owner).is_some() => {
-                self.enter(now, owner, out).into_iter().for_each(|(program, mut cx)| program.interrupt(&mut cx));
+            ClientCommand::Close => {
+                if !self.enter(now, owner, out).is_some_and(|(program, mut cx)| program.interrupt(&mut cx)) {
+                    self.processes[owner].direct.request_close(action);
+                }
             }
-            ClientCommand::Close => self.processes[owner].direct.request_close(action),
             ClientCommand::Crash => self.kill(owner, out),
             ClientCommand::Restart => {
                 self.kill(owner, out);
@@ -166,15 +167,11 @@ impl Programs {
     fn stop_program(&mut self, client: usize) {
         self.processes[client].end();
         if let Some(program) = &mut self.programs[client] {
-            program.stop();
+            self.recorder.notes.extend(program.stop().map(|note| (client, note)));
         }
     }
 
     pub(super) fn kill(&mut self, owner: usize, out: &mut Vec<Order>) {
-        // Stepping stops at a crash, as at an exit.
-        if self.java_setup.stops_at_lines && self.java(owner).is_some_and(|java| java.ending().is_none()) {
-            self.recorder.notes.push((owner, super::ProgramNote::Stopped(None)));
-        }
         self.stop_program(owner);
         if self.processes.kill(owner, out)
             && let Some(program) = &mut self.programs[owner]
@@ -183,18 +180,14 @@ impl Programs {
         }
     }
 
-    pub(super) fn start_java(&mut self, owner: usize) {
-        self.processes[owner].begin(true);
-    }
-
     /// Drops the faults of Java programs that have not begun or ended.
     pub(crate) fn cancel_client_faults(&mut self) {
         self.client_faults = ClientFaults::default();
     }
 
     fn start(&mut self, owner: usize, action: usize, out: &mut Vec<Order>) {
-        if self.java(owner).is_some() {
-            return self.start_java(owner);
+        if self.is_started_by_program(owner) {
+            return self.processes[owner].begin(true);
         }
         let client = &self.experiment.clients[owner];
         let reruns = client.kind.is_consumer() || !self.measures().ended.contains_key(&client.name);

@@ -35,11 +35,12 @@ pub use self::database::DatabaseWrite;
 use self::direct::Actions;
 use self::faults::{FaultSchedule, RunState};
 pub(crate) use self::faults::{FaultStep, FaultStepKind, ProcessIds};
-pub(crate) use self::java::{Ending, HOOKS_MAX, Java, JavaSetup, Operation};
+pub(crate) use self::java::{HOOKS_MAX, JavaSetup, Operation};
 use self::limits::{ITEM_BYTES, Limits, Usage};
 use self::process::{Process, Processes};
 pub use self::processed::ProcessedRecord;
-use self::program::{Outline, Position, Program};
+pub(crate) use self::program::{Ending, Lifecycle};
+use self::program::{Inspection, Outline, Position, Program};
 pub(crate) use self::recorder::ProgramNote;
 use self::recorder::Recorder;
 use self::warm_up::WarmUp;
@@ -51,6 +52,7 @@ use crate::node::{CallId, Command, Duration, Instant, Reply};
 use crate::ordered::BTreeSet;
 use crate::script::Measures;
 use crate::script::expression::Expr;
+use crate::script::program::ProgramSource;
 use crate::script::suffix::{ID_KEYS, Suffix};
 use crate::sim::{self, ProcessId};
 
@@ -111,37 +113,41 @@ impl Programs {
             java_setup,
         };
         experiment.clients.iter().for_each(|client| programs.load(client));
-        for (owner, client) in experiment.clients.iter().enumerate() {
-            let used = experiment.java_program(&client.name).and_then(|java| java.producer.as_ref());
-            if let Some(producer) = experiment.clients.iter().position(|other| Some(&other.name) == used) {
+        for owner in 0..experiment.clients.len() {
+            if let Some(producer) = programs.declared_producer(owner).filter(|_| programs.is_started_by_program(owner))
+            {
                 programs.processes.reserve(producer, owner, ClientKind::Producer);
             }
         }
         programs
     }
 
+    /// Adds the process and the program of the experiment's next client.
     fn load(&mut self, client: &Client) {
-        let program = script::load(&self.experiment, &client.name);
-        let producer = program.as_ref().and_then(|program| program.outline(&self.experiment).producer);
-        let producer = self.experiment.clients.iter().position(|other| Some(other.name.as_str()) == producer);
-        self.processes.add(client, producer);
-        self.programs.push(program);
-        self.load_java(self.programs.len() - 1);
-    }
-
-    /// Replaces a client's program with the experiment's, if that is Java.
-    fn load_java(&mut self, index: usize) {
-        let client = &self.experiment.clients[index];
-        if let Some(source) = self.experiment.java_program(&client.name) {
-            let is_added = self.recorder.begun().is_some();
-            self.programs[index] = Some(Box::new(Java::new(
-                source,
-                &self.experiment.java_config(&client.name),
-                self.java_setup,
-                is_added,
-            )));
+        let (index, is_created) = (self.programs.len(), self.experiment.is_created_by_program(&client.name));
+        self.processes.add(client, self.declared_producer(index).filter(|_| !is_created));
+        if is_created {
             self.processes.reserve(index, index, client.kind);
         }
+        self.programs.push(self.instantiate(&client.name));
+    }
+
+    /// A client's program before its start. Only this function of the runner depends on the language.
+    fn instantiate(&self, client: &str) -> Option<Box<dyn Program>> {
+        let index = self.experiment.programs.iter().position(|program| program.client == client)?;
+        Some(match self.experiment.programs[index].source() {
+            ProgramSource::Script(_) => Box::new(script::Script::new(index)),
+            ProgramSource::Java(source) => {
+                let (config, is_added) = (self.experiment.java_config(client), self.recorder.begun().is_some());
+                Box::new(java::Java::new(source, &config, self.java_setup, is_added))
+            }
+        })
+    }
+
+    /// The other declared client that receives the sends of a client's program.
+    fn declared_producer(&self, client: usize) -> Option<usize> {
+        let name = self.experiment.program_of(client_name(&self.experiment, client))?.producer()?;
+        self.experiment.clients.iter().position(|other| other.name == name)
     }
 
     /// Adds `suffix` to every topic, group id and transactional id on the cluster. Measures keep the plain names.
@@ -349,9 +355,20 @@ impl Programs {
         self.processes.owner_of(client)
     }
 
-    /// `None` unless the client's own program is Java.
-    pub(crate) fn java(&self, client: usize) -> Option<&Java> {
-        self.program(client)?.as_java()
+    pub(crate) fn handles_records(&self, client: usize) -> bool {
+        self.program(client).is_some_and(|program| program.handles_records(&self.experiment))
+    }
+
+    pub(crate) fn lifecycle(&self, client: usize) -> Lifecycle<'_> {
+        self.program(client).map_or_else(Lifecycle::default, Program::lifecycle)
+    }
+
+    pub(crate) fn failure(&self, client: usize) -> Option<Message> {
+        self.program(client)?.failure()
+    }
+
+    pub(crate) fn inspect(&self, client: usize, with_threads: bool) -> Option<Inspection<'_>> {
+        self.program(client)?.inspect(with_threads)
     }
 
     /// Whether a Java program starts the client. The run mode starts every other one before the warm-up.
@@ -366,9 +383,8 @@ impl Programs {
 
     /// False for a client that a Java program has added.
     fn is_declared(&self, client: usize) -> bool {
-        let producer = self.experiment.java_program(self.program_name(client)).and_then(|java| java.producer.as_ref());
-        let name = &self.experiment.clients[client].name;
-        name == self.program_name(client) || producer == Some(name)
+        let owner = self.owner_of(client);
+        owner == client || self.declared_producer(owner) == Some(client)
     }
 
     /// The name by which a lesson selects the client: its own, or that of the Java program that has added it.

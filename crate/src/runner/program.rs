@@ -4,8 +4,10 @@ use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
 use super::context::Context;
-use super::java::Java;
+use super::recorder::ProgramNote;
 use crate::experiment::{Experiment, Stream};
+use crate::java::{self, Location, Source, ThreadState};
+use crate::message::Message;
 use crate::node::{CallId, Duration, Instant, Reply};
 
 /// A program's execution state, as plain data that a keyframe can clone. It acts only through its [`Context`].
@@ -29,23 +31,38 @@ pub(super) trait Program: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
     /// Prints the output of its finished tasks. Those of a script have none.
     fn print(&mut self, _text: &str, _cx: &mut Context<'_>) {}
 
-    /// Ctrl-C. A script has nothing that would handle it.
-    fn interrupt(&mut self, _cx: &mut Context<'_>) {}
+    /// Ctrl-C. False if the program has nothing that would handle it.
+    fn interrupt(&mut self, _cx: &mut Context<'_>) -> bool {
+        false
+    }
 
-    /// Abandons the current statement. If the program is resumed again, it starts from its first line.
-    fn stop(&mut self);
+    /// Abandons the current statement. If the program is resumed again, it starts from its first line. Returns what
+    /// stepping must know of that.
+    fn stop(&mut self) -> Option<ProgramNote>;
 
     /// Drops what the process had in memory, including its pending callbacks.
-    fn on_killed(&mut self);
+    fn on_killed(&mut self) {}
 
     /// The program's source in the experiment was replaced.
-    fn on_edited(&mut self, experiment: &Experiment);
+    fn on_edited(&mut self, _experiment: &Experiment) {}
 
     fn position(&self) -> Position;
 
     fn outline<'a>(&self, experiment: &'a Experiment) -> Outline<'a>;
 
-    fn as_java(&self) -> Option<&Java> {
+    fn handles_records(&self, experiment: &Experiment) -> bool;
+
+    fn lifecycle(&self) -> Lifecycle<'_> {
+        Lifecycle::default()
+    }
+
+    /// Why it has ended, if that is a failure of its process.
+    fn failure(&self) -> Option<Message> {
+        None
+    }
+
+    /// `None` if it has no files or output of its own. Threads are costly, and are left out unless asked for.
+    fn inspect(&self, _with_threads: bool) -> Option<Inspection<'_>> {
         None
     }
 
@@ -76,12 +93,49 @@ pub(super) struct Position {
 /// What the warm-up and the reader's controls need to know of a program's source.
 #[derive(Debug, Default)]
 pub(super) struct Outline<'a> {
-    /// Another client that receives its sends.
-    pub producer: Option<&'a str>,
     /// The topics that it sends to.
     pub topics: Vec<&'a str>,
-    /// For each record. `None` if it handles none.
-    pub processing_time: Option<Duration>,
+    /// For each record that it handles.
+    pub processing_time: Duration,
     /// `Some` while it does nothing but send at a steady rate.
     pub stream: Option<(Stream, Duration)>,
+}
+
+/// The state of a program that starts and exits as a process of its own. Any other has the default.
+#[derive(Default)]
+pub(crate) struct Lifecycle<'a> {
+    pub is_running: bool,
+    /// It is running its shutdown hooks.
+    pub is_interrupted: bool,
+    /// `None` while it runs, or waits for its start.
+    pub ending: Option<&'a Ending>,
+    /// Why it last exited with an error, even if it has restarted since.
+    pub last_error: Option<&'a Message>,
+    /// If it is only computing.
+    pub busy_notice: Option<Message>,
+}
+
+/// How a process has ended.
+#[derive(Debug, Clone)]
+pub(crate) enum Ending {
+    Exited {
+        /// `None` if it was killed, because its shutdown hooks did not finish.
+        code: Option<i32>,
+        /// It got Ctrl-C at its `stop_at`.
+        is_timed: bool,
+    },
+    /// By the reader.
+    Killed,
+    /// It has reached a limit, or something that is not supported.
+    Stopped { why: Message, at: Option<Location> },
+}
+
+/// What a debugger shows of a program.
+pub(crate) struct Inspection<'a> {
+    pub files: &'a [Source],
+    /// The newest lines since its last start.
+    pub output: Vec<(java::Stream, &'a str)>,
+    /// How many sends have succeeded since its last start.
+    pub sent: u64,
+    pub threads: Vec<ThreadState>,
 }

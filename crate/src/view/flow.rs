@@ -2,11 +2,12 @@
 
 use serde::Serialize;
 
-use super::observer::Observer;
-use super::observer::history::{ClientHistory, Sender};
-use super::story::since;
-use super::{Snapshot, Status};
 use crate::experiment::ClientKind;
+use crate::history::accumulated::{ClientHistory, Sender};
+use crate::history::observer::Observer;
+use crate::history::run::Snapshot;
+use crate::history::status::Status;
+use crate::history::story::since;
 use crate::node::{GroupState, Instant, TopicPartition, earliest};
 
 #[derive(Serialize)]
@@ -116,7 +117,7 @@ impl FlowClients {
 }
 
 impl Snapshot<'_> {
-    pub(super) fn flow(&self) -> Flow {
+    pub(crate) fn flow(&self) -> Flow {
         let (observer, now) = (Observer::new(*self), self.lab.world().now());
         let mut nodes = groups(&observer);
         for client in clients(&observer) {

@@ -2,7 +2,8 @@
 
 use bytes::Bytes;
 
-use super::{FrameKind, FrameRow};
+use crate::history::run::Run;
+use crate::history::story::{FrameKind, FrameRow};
 use crate::record::{Batch, Batches, CompressionType, RECORD_BATCH_OVERHEAD, read_varint, read_varlong};
 use crate::wire::tree::{Label, Leaf, Node, Tree};
 use crate::wire::{self, ApiKey};
@@ -62,7 +63,7 @@ pub const RECORD_FIELDS: [&str; 13] = [
 ];
 
 /// `bytes` are a frame with its size prefix.
-pub(super) fn tree(bytes: &Bytes, row: &FrameRow) -> Tree {
+pub(crate) fn tree(bytes: &Bytes, row: &FrameRow) -> Tree {
     let body = bytes.slice(SIZE_PREFIX_BYTES.min(bytes.len())..);
     match row.kind {
         FrameKind::Response => wire::tree::response(&body, ApiKey(row.api_key), row.api_version).0,
@@ -74,6 +75,12 @@ pub(super) fn tree(bytes: &Bytes, row: &FrameRow) -> Tree {
 pub(super) fn leaf<'a>(tree: &'a Tree, field: &Field) -> Option<&'a Leaf> {
     let position = (field.depth, field.start.checked_sub(SIZE_PREFIX_BYTES)?, field.end - SIZE_PREFIX_BYTES);
     Some(&tree.nodes.iter().find(|node| (node.depth, node.start as usize, node.end as usize) == position)?.value)
+}
+
+/// The bytes of one of the story's frames, with their fields.
+pub(crate) fn frame_of(run: &Run, id: usize) -> Option<Inspected> {
+    let row = run.story().frame(id)?;
+    Some(frame(run.frame_bytes(row)?, row))
 }
 
 pub(super) fn frame(bytes: Bytes, row: &FrameRow) -> Inspected {
@@ -89,7 +96,7 @@ pub(super) fn frame(bytes: Bytes, row: &FrameRow) -> Inspected {
     Inspected { bytes, fields }
 }
 
-pub(super) fn segment(bytes: Bytes) -> Inspected {
+pub(crate) fn segment(bytes: Bytes) -> Inspected {
     let mut fields = Vec::new();
     add_batches(&mut fields, &bytes, 0, bytes.len(), 0);
     Inspected { bytes, fields }

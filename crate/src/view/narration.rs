@@ -2,20 +2,20 @@
 
 use serde::Serialize;
 
-use super::observer::Observer;
-use super::scene::OUTPUT_LINES_MAX;
-use super::state::servers;
+use super::files;
+use super::format::{format_value, with_labels};
+use super::scene::{OUTPUT_LINES_MAX, Outcome};
 use super::step_action::{self, StepAction};
-use super::{Outcome, Snapshot, StepFrame, files, step_frame};
+use super::step_frame::{self, StepFrame};
 use crate::experiment::writer::expression_text;
 use crate::experiment::{Anchor, FilesFocus, Fragment, NarrationStep, Prediction, Presentation, Tab, Text};
-use crate::message::{Language, Message, message};
+use crate::history::observer::Observer;
+use crate::history::run::Snapshot;
+use crate::history::state::servers;
+use crate::message::{Message, message};
 use crate::node::{EffectKind, Input, Note};
-use crate::script::expression::{Expr, GroupObservation, Observation, Operator, Value};
+use crate::script::expression::{Expr, Observation, Operator, Value};
 use crate::sim::{Event, EventKind};
-
-/// A longer list is written as its first and last item.
-const LIST_ITEMS_MAX: usize = 7;
 
 /// A step of a lesson at its event.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -265,40 +265,8 @@ fn fill(
     text
 }
 
-/// The value of `expression` with labels in place of client names. `None` if it names no client with a label.
-pub(super) fn with_labels(expression: &Expr, value: &Value, presentation: &Presentation) -> Option<Text> {
-    let names = match value {
-        Value::Texts(names) => names.as_slice(),
-        Value::Text(name) => std::slice::from_ref(name),
-        _ => return None,
-    };
-    let format = |language: Language| {
-        let label =
-            |name: &String| presentation.label(name).map_or(name.as_str(), |label| language.of(label)).to_owned();
-        format_value(&Value::Texts(names.iter().map(label).collect()))
-    };
-    let has_label = names.iter().any(|name| presentation.label(name).is_some());
-    (has_label && expression.calls(&[Observation::Group(GroupObservation::Members)]))
-        .then(|| Text { en: format(Language::English).en, zh: format(Language::Chinese).zh })
-}
-
 fn display(expression: &Expr, value: &Value, presentation: &Presentation) -> Text {
     with_labels(expression, value, presentation).unwrap_or_else(|| format_value(value))
-}
-
-/// A value as it reads in a sentence.
-pub(super) fn format_value(value: &Value) -> Text {
-    let items = match value {
-        Value::List(numbers) => numbers.iter().map(i64::to_string).collect(),
-        Value::Texts(texts) => texts.clone(),
-        other => vec![other.to_string()],
-    };
-    let message = match items.as_slice() {
-        [] => message!("narration-empty-list"),
-        [first, .., last] if items.len() > LIST_ITEMS_MAX => Message::verbatim(format!("{first} … {last}")),
-        items => Message::list(items.iter().map(Message::verbatim).collect()),
-    };
-    Text { en: message.text(Language::English), zh: message.text(Language::Chinese) }
 }
 
 fn question(question: &Prediction, presentation: &Presentation) -> QuestionView {

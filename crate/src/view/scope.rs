@@ -2,8 +2,8 @@
 
 use serde::Deserialize;
 
-use super::run::Run;
-use super::{FrameKind, FrameRow};
+use crate::history::run::Run;
+use crate::history::story::{FrameKind, FrameRow, MarkRow};
 use crate::intercept::Resources;
 use crate::node::{Note, Observation};
 use crate::ordered::BTreeSet;
@@ -41,11 +41,9 @@ impl Scope {
         frames.retain(|id| story.frame(*id).is_some_and(|frame| !excluded.contains(&exchange(frame))));
     }
 
-    /// `index` is into the story's marks.
-    pub(super) fn has_mark(&self, run: &Run, index: usize) -> bool {
-        let mark = &run.story().marks[index];
+    pub(super) fn has_mark(&self, run: &Run, mark: &MarkRow) -> bool {
         self.has_lane(run, mark.lane)
-            && match run.story().partition_of(index) {
+            && match run.story().partition_of(mark) {
                 Some(partition) => self.topics.contains(&partition.topic),
                 None => self.has_event(run, mark.event),
             }

@@ -4,12 +4,14 @@ use std::ops::Range;
 
 use serde::Serialize;
 
-use super::fault::FaultEvent;
-use super::observer::history::node_of;
-use super::observer::{display_text, value_text};
-use super::story::MarkEvent;
-use super::{Mark, MarkKind, RecordView, Snapshot};
+use super::scene::RecordView;
 use crate::experiment::{Fault, FaultKind, Presentation, Role};
+use crate::history::fault::FaultEvent;
+use crate::history::kinds::MarkKind;
+use crate::history::payload::{display_text, value_text};
+use crate::history::run::Snapshot;
+use crate::history::state::node_of;
+use crate::history::story::{MarkEvent, MarkRow};
 use crate::ordered::BTreeSet;
 use crate::sim::Verb;
 
@@ -39,8 +41,8 @@ pub(crate) enum StepAction {
 
 /// The step has the events from `first_event` to the snapshot. A fault or a new member counts even after other events,
 /// because it is then what the step is about.
-pub(super) fn of(snapshot: &Snapshot<'_>, presentation: &Presentation, first_event: u64) -> Option<StepAction> {
-    let index = |ordinal| snapshot.story.marks.partition_point(|mark| mark.event < ordinal);
+pub(crate) fn of(snapshot: &Snapshot<'_>, presentation: &Presentation, first_event: u64) -> Option<StepAction> {
+    let index = |ordinal| snapshot.story.mark_rows.partition_point(|mark| mark.event < ordinal);
     let step = Step { snapshot, presentation, marks: index(first_event)..index(snapshot.ordinal) };
     step.fault().or_else(|| step.send()).or_else(|| step.join())
 }
@@ -53,12 +55,12 @@ struct Step<'a, 'b> {
 }
 
 impl Step<'_, '_> {
-    fn marks(&self, indices: Range<usize>) -> impl DoubleEndedIterator<Item = (&Mark, &MarkEvent)> {
-        self.snapshot.story.marks[indices.clone()].iter().zip(&self.snapshot.story.mark_events[indices])
+    fn marks(&self, indices: Range<usize>) -> impl DoubleEndedIterator<Item = &MarkRow> {
+        self.snapshot.story.mark_rows[indices].iter()
     }
 
     /// `None` unless the mark's lane is drawn.
-    fn card(&self, mark: &Mark) -> Option<String> {
+    fn card(&self, mark: &MarkRow) -> Option<String> {
         let (lab, lane) = (self.snapshot.lab, self.snapshot.story.lanes.get(mark.lane)?);
         let is_broker =
             |id| lab.experiment().cluster.nodes.iter().any(|node| node.id == id && node.roles.contains(&Role::Broker));
@@ -67,18 +69,20 @@ impl Step<'_, '_> {
     }
 
     /// Whether the mark's lane is a Java program that no fault kills. Its exit kills its clients.
-    fn ends_by_itself(&self, mark: &Mark) -> bool {
+    fn ends_by_itself(&self, mark: &MarkRow) -> bool {
         let (experiment, name) = (self.snapshot.lab.experiment(), &self.snapshot.story.lanes[mark.lane].name);
         let kills_it = |fault: &Fault| matches!(&fault.what, FaultKind::KillClient { client, .. } if client == name);
-        experiment.java_program(name).is_some() && !experiment.faults.iter().any(kills_it)
+        experiment.is_created_by_program(name) && !experiment.faults.iter().any(kills_it)
     }
 
     /// The first that ends a process, or else the first.
     fn fault(&self) -> Option<StepAction> {
         let mut faults = Vec::new();
-        for (index, (mark, what)) in self.marks.clone().zip(self.marks(self.marks.clone())) {
-            let MarkEvent::Fault { fault: FaultEvent { verb, ms: None, error: None, .. }, .. } = what else { continue };
-            let mut earlier = self.marks(0..index).filter(|(own, _)| own.lane == mark.lane).map(|(own, _)| own.kind);
+        for (index, mark) in self.marks.clone().zip(self.marks(self.marks.clone())) {
+            let MarkEvent::Fault { fault: FaultEvent { verb, ms: None, error: None, .. }, .. } = &mark.what else {
+                continue;
+            };
+            let mut earlier = self.marks(0..index).filter(|own| own.lane == mark.lane).map(|own| own.what.kind());
             let is_fault = match verb {
                 Verb::Kill if self.ends_by_itself(mark) => false,
                 // A program's `restart` also kills a client that it has closed.
@@ -100,7 +104,7 @@ impl Step<'_, '_> {
     /// `None` if a result of something earlier comes first.
     fn send(&self) -> Option<StepAction> {
         use MarkEvent::{Appended, Failed, Ok, Polled, Processed, SendCalled, SessionTimedOut};
-        let (first, SendCalled { .. }) = self.marks(self.marks.clone()).find(|(mark, what)| match what {
+        let first = self.marks(self.marks.clone()).find(|mark| match mark.what {
             SendCalled { .. } => true,
             Polled { records: 1.., .. }
             | Processed { .. }
@@ -109,12 +113,10 @@ impl Step<'_, '_> {
             | Failed { .. }
             | SessionTimedOut { .. } => !mark.background && self.card(mark).is_some(),
             _ => false,
-        })?
-        else {
-            return None;
-        };
-        let send = |(mark, what): (&Mark, &MarkEvent)| match what {
-            SendCalled { record_id } if mark.lane == first.lane => self.snapshot.history.sends.get((*record_id)?),
+        });
+        let first = first.filter(|mark| matches!(mark.what, SendCalled { .. }))?;
+        let send = |mark: &MarkRow| match mark.what {
+            SendCalled { record_id } if mark.lane == first.lane => self.snapshot.history.sends.get(record_id?),
             _ => None,
         };
         let sends: Vec<_> = self.marks(self.marks.clone()).filter_map(send).collect();
@@ -128,7 +130,7 @@ impl Step<'_, '_> {
 
     fn join(&self) -> Option<StepAction> {
         let members = |indices| {
-            self.marks(indices).filter_map(|(_, what)| match what {
+            self.marks(indices).filter_map(|mark| match &mark.what {
                 MarkEvent::MemberJoined { member } if self.presentation.clients.contains(member) => Some(member),
                 _ => None,
             })

@@ -2,9 +2,10 @@
 
 use serde::Serialize;
 
-use super::observer::Observer;
-use super::{Field, FrameKind, Inspected, inspect};
+use super::inspect::{self, Field, Inspected};
 use crate::experiment::{Direction, FrameFocus};
+use crate::history::observer::Observer;
+use crate::history::story::FrameKind;
 use crate::message::{Message, message};
 use crate::wire::messages::consumer_protocol::{ConsumerProtocolAssignment, ConsumerProtocolSubscription};
 use crate::wire::prefixed::decode_versioned;
@@ -21,7 +22,7 @@ pub struct StepFrame {
     pub fields: Vec<(String, String)>,
     /// For `steplog explain`: `Fetch request, 2 → 1`.
     #[serde(skip)]
-    pub(super) summary: String,
+    pub(crate) summary: String,
 }
 
 /// The last matching frame that was sent between t = 0 and the observer's position.
@@ -38,7 +39,8 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
             && focus.ends.iter().all(|end| observer.lane(Some(end)).flatten().is_some_and(is_end))
     });
     let (id, frame) = matching.last().ok_or_else(|| message!("narration-no-frame", name))?;
-    let inspected = snapshot.frame(id).ok_or_else(|| message!("narration-no-bytes", name))?;
+    let bytes = snapshot.frame_bytes(frame).ok_or_else(|| message!("narration-no-bytes", name))?;
+    let inspected = inspect::frame(bytes, frame);
     let (tree, mut fields) = (inspect::tree(&inspected.bytes, frame), Vec::new());
     for path in &focus.fields {
         let found = (0..inspected.fields.len()).filter(|index| has_path(&inspected.fields[..=*index], path));

@@ -5,7 +5,7 @@ use wasm_bindgen::prelude::*;
 
 use super::{Result, ReturnedMessage, Session, list_to_js, to_js};
 use crate::console::TerminalView;
-use crate::view::session::{Controls, JournalEntry};
+use crate::session::{Controls, JournalEntry};
 
 #[wasm_bindgen]
 impl Session {

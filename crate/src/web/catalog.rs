@@ -5,6 +5,7 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use super::{Result, list_to_js, to_js};
+use crate::commands::report::warmed_up;
 use crate::experiment::reader::{self, Catalog};
 use crate::experiment::{Lesson, Text};
 use crate::lab::Lab;
@@ -13,7 +14,6 @@ use crate::ordered::BTreeMap;
 use crate::script::Names;
 use crate::script::expression::{self, Value};
 use crate::sim::NoTrace;
-use crate::view::report::warmed_up;
 
 #[derive(Deserialize, Tsify)]
 pub struct CatalogSources {

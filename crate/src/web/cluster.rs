@@ -14,13 +14,13 @@ use crate::experiment::{BadConfig, ClientKind, NodeCommand};
 use crate::findings::Finding;
 use crate::findings::traffic::{ConsumerProgress, Traffic};
 use crate::gateway::{AddressOptions, ClientAddresses};
+use crate::history::state::{self, GroupView};
 use crate::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
 use crate::message::Message;
 use crate::metadata::MetadataImage;
 use crate::node::{Address, CallId, Duration, Instant};
 use crate::ordered::BTreeMap;
 use crate::sim::ProcessId;
-use crate::view::{GroupView, state};
 
 #[derive(Deserialize, Tsify)]
 #[serde(rename_all = "camelCase")]

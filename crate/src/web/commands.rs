@@ -6,19 +6,19 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use super::{Knobs, Result, to_js};
+use crate::commands::explanation::explain;
+use crate::commands::grade::Grade;
+use crate::commands::java_run::{Conclusion, JavaOptions, JavaRun, check_arguments, compile_files, is_java_file};
+use crate::commands::listing::{Listing, default_entry, is_path};
+use crate::commands::new_lesson::NewLesson;
+use crate::commands::output::{ExitStatus, Output};
+use crate::commands::report::{self, RunOptions};
+use crate::commands::topic_option::parse_topic;
 use crate::experiment::reader::{Catalog, ReadError};
 use crate::experiment::{Lesson, Variant};
 use crate::java::Stream;
 use crate::message::{Argument, Language, Message};
 use crate::node::Duration;
-use crate::view::checker::grade::Grade;
-use crate::view::explanation::explain;
-use crate::view::java_run::{Conclusion, JavaOptions, JavaRun, check_arguments, compile_files, is_java_file};
-use crate::view::listing::{Listing, default_entry, is_path};
-use crate::view::new_lesson::NewLesson;
-use crate::view::output::{ExitStatus, Output};
-use crate::view::report::{self, RunOptions};
-use crate::view::topic_option::parse_topic;
 
 /// What the native command prints, and its exit code. Each text is empty, or ends with a line break.
 #[derive(Serialize, Tsify)]

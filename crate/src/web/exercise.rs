@@ -5,11 +5,11 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use super::{Result, Session, deadline_after, to_js};
+use crate::checker::{self, CheckError, Verdict};
 use crate::experiment::exercise::ExerciseFault;
 use crate::experiment::fault_points;
 use crate::message::{Argument, Message, message};
-use crate::view::checker::{self, CheckError, Verdict};
-use crate::view::session::ExerciseView;
+use crate::session::ExerciseView;
 
 /// The names of the APIs at which this kind of fault is injected.
 #[wasm_bindgen(js_name = faultApis)]

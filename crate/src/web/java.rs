@@ -9,8 +9,8 @@ use crate::experiment::Lesson;
 use crate::experiment::java::jvm_files;
 use crate::java::Source;
 use crate::ordered::BTreeMap;
+use crate::session::{FoundStop, JavaProcess, StopQuery};
 use crate::view::java_editor::{JavaCheck, JavaCompletions};
-use crate::view::session::{FoundStop, JavaProcess, StopQuery};
 
 /// The first is the program, and the others have classes that it may use.
 #[derive(Serialize, Deserialize, Tsify)]

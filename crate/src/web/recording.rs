@@ -4,7 +4,7 @@ use tsify::Ts;
 use wasm_bindgen::prelude::*;
 
 use super::{Result, Session, to_js};
-use crate::view::session::{self, RecordingInfo};
+use crate::session::{self, RecordingInfo};
 
 #[wasm_bindgen]
 impl Session {

@@ -27,7 +27,7 @@ export function actionText(action: UserAction, labelOf: LabelOf, language: Langu
     case "reconfigure":
       return `${action.key}=${action.value} (${labelOf(action.client)}, ${text.midRun})`;
     case "frame-fault": {
-      // A share link stores only the frame's name. crate/src/view/run/frame_names.rs defines its two formats, of which
+      // A share link stores only the frame's name. crate/src/history/run/frame_names.rs defines its two formats, of which
       // the one with a time has no direction.
       const [, api = "", time, response] =
         /\.([A-Z][A-Za-z]+)(?:_[^.]*|(\.at-?\d+))?\.\d+(\.response)*$/.exec(action.frame) ?? [];

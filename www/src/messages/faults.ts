@@ -1,4 +1,4 @@
-// The texts of each fault, by verb. crate/src/view/fault.rs assigns its kinds, which determine its colour.
+// The texts of each fault, by verb. crate/src/history/fault.rs assigns its kinds, which determine its colour.
 
 import type { MarkFacts } from "../captions.js";
 import type { FaultEvent, Verb } from "../engine/index.js";

@@ -33,7 +33,7 @@ impl Experiment {
 
     /// `None` unless the client's program is written in Java.
     pub(crate) fn java_program(&self, client: &str) -> Option<&JavaProgram> {
-        self.program_of(client)?.java_source()
+        self.program_of(client)?.source().java()
     }
 
     /// For a Java program: where `handle` counts in its first, second… run.
@@ -58,7 +58,7 @@ impl Experiment {
     pub(crate) fn java_creating_mut(&mut self, client: &str) -> Option<&mut JavaProgram> {
         self.programs.iter_mut().find_map(|program| {
             let is_own = program.client == client;
-            program.java_source_mut().filter(|java| is_own || java.producer.as_deref() == Some(client))
+            program.java_mut().filter(|java| is_own || java.producer.as_deref() == Some(client))
         })
     }
 
@@ -71,7 +71,7 @@ impl Experiment {
     pub(crate) fn replace_java(&mut self, client: &str, text: &str) -> Result<(), Vec<CompileError>> {
         let config = self.java_config(client);
         let program = self.programs.iter_mut().find(|program| program.client == client);
-        let Some((mut java, program)) = program.and_then(|it| Some((it.java_source()?.clone(), it))) else {
+        let Some((mut java, program)) = program.and_then(|it| Some((it.source().java()?.clone(), it))) else {
             return Err(at_start(message!("control-not-java", name = client)));
         };
         text.clone_into(&mut java.files[0].text);
@@ -84,6 +84,6 @@ impl Experiment {
     }
 
     pub(crate) fn has_java(&self) -> bool {
-        self.programs.iter().any(|program| program.java_source().is_some())
+        self.programs.iter().any(|program| program.source().java().is_some())
     }
 }

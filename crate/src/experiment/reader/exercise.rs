@@ -24,7 +24,7 @@ const KINDS: [(&str, ReadCondition); 8] = [
 
 pub(super) fn read(mut section: Section<'_>, experiment: &Experiment) -> Read<Exercise> {
     let source = section.source;
-    let java = experiment.programs.iter().filter(|program| program.java_source().is_some());
+    let java = experiment.programs.iter().filter(|program| program.source().java().is_some());
     let client = one_of(&mut section, "client", java.map(|program| program.client.as_str()), |name| {
         message!("file-exercise-client", name)
     })?;

@@ -99,7 +99,8 @@ impl<'a> Reader<'a> {
     ) -> Read<(When, FaultKind)> {
         let (kind, client) = (section.text("kind")?, section.text("client")?);
         check_exists(self.source, &Party::Client(client.value.to_owned()), client.byte, names)?;
-        let is_java = programs.iter().any(|program| program.client == client.value && program.java_source().is_some());
+        let is_java =
+            programs.iter().any(|program| program.client == client.value && program.source().java().is_some());
         if kind.value != Verb::Kill.name() || !is_java {
             return Err(self
                 .source

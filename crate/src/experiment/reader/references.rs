@@ -41,11 +41,7 @@ pub(super) fn check_producer(experiment: &Experiment, name: &str) -> Option<Mess
     if !is_producer || experiment.program_of(name).is_some() {
         return Some(message!("file-use-needs-producer", name));
     }
-    let users = experiment
-        .programs
-        .iter()
-        .filter(|program| program.used_producer().or_else(|| program.java_source()?.producer.as_deref()) == Some(name))
-        .count();
+    let users = experiment.programs.iter().filter(|program| program.producer() == Some(name)).count();
     (users > 1).then(|| message!("file-producer-used-twice", name))
 }
 

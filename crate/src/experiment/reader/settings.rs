@@ -41,7 +41,7 @@ impl Settings {
         }
         // A Java program checks its own, as Kafka does.
         let clients = experiment.clients.iter().zip(&self.clients);
-        for (client, config) in clients.filter(|(client, _)| experiment.java_program(&client.name).is_none()) {
+        for (client, config) in clients.filter(|(client, _)| !experiment.is_created_by_program(&client.name)) {
             checker.check(config, |config| check_client(experiment, &Client { config, ..client.clone() }));
         }
     }

@@ -13,7 +13,7 @@ use super::{
 };
 use crate::node::{Duration, Rule};
 use crate::ordered::BTreeMap;
-use crate::script::program::{HANDLED, JavaProgram};
+use crate::script::program::{HANDLED, JavaProgram, Program, ProgramSource};
 use crate::sim::FrameAction;
 use crate::wire::ApiKey;
 
@@ -184,14 +184,16 @@ impl Writer {
             self.value("label", localized(label));
         }
         self.text("kind", client.kind.name());
-        if let Some(program) = experiment.java_program(&client.name) {
-            let results = experiment.results_of(&client.name);
-            if results.iter().any(|(name, _)| name != HANDLED) {
-                self.value("handle_as", list(results.iter().map(|(name, _)| string(name))));
+        match experiment.program_of(&client.name).map(Program::source) {
+            Some(ProgramSource::Java(program)) => {
+                let results = experiment.results_of(&client.name);
+                if results.iter().any(|(name, _)| name != HANDLED) {
+                    self.value("handle_as", list(results.iter().map(|(name, _)| string(name))));
+                }
+                self.java(program);
             }
-            self.java(program);
-        } else if let Some(program) = experiment.program_of(&client.name) {
-            self.value("program", multiline(&program.lines.join("\n")));
+            Some(ProgramSource::Script(script)) => self.value("program", multiline(&script.lines.join("\n"))),
+            None => {}
         }
         self.config("[client.config]", &experiment.declared_config(client));
     }

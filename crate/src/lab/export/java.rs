@@ -39,7 +39,7 @@ impl Export<'_> {
     pub(super) fn java_owner(&self, client: &str) -> Option<String> {
         let (clients, programs) = (&self.lab.experiment().clients, self.lab.programs());
         let owner = programs.owner_of(clients.iter().position(|known| known.name == client)?);
-        programs.java(owner).map(|_| clients[owner].name.clone())
+        programs.is_started_by_program(owner).then(|| clients[owner].name.clone())
     }
 
     pub(super) fn command_java(&mut self, at: Duration, name: &str, command: ClientCommand) -> Result<(), String> {

@@ -230,7 +230,7 @@ impl<'a> Export<'a> {
             let script = self
                 .experiment
                 .client(name)
-                .filter(|_| !is_shared && self.experiment.java_program(name).is_none())
+                .filter(|_| !is_shared && !self.experiment.is_created_by_program(name))
                 .and_then(|client| Script::continuing(client.clone(), self.experiment.program_of(name), has_ended));
             self.scripts.push(script.ok_or_else(|| format!("{verb} {name}, which is running its own program"))?);
         }

@@ -14,7 +14,7 @@ use self::reading::{LengthPrefix, Reading};
 use super::{Outcome, print};
 use crate::native::text;
 use crate::spelling::did_you_mean;
-use crate::view::{Field, frame_fields};
+use crate::view::inspect::{Field, frame_fields};
 use crate::wire::schema::Kind;
 use crate::wire::{ApiKey, ErrorCode, RequestFrame, WireError, WireErrorKind, json, messages};
 

@@ -2,9 +2,9 @@
 
 use super::knobs::Knobs;
 use super::{Outcome, print_output};
+use crate::commands::explanation::explain;
 use crate::message::Language;
 use crate::native::experiment;
-use crate::view::explanation::explain;
 
 #[derive(Debug, clap::Args)]
 pub struct Arguments {

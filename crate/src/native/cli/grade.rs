@@ -4,9 +4,9 @@ use std::path::Path;
 
 use super::knobs::Knobs;
 use super::{Outcome, print_output};
+use crate::commands::grade::Grade;
 use crate::message::{Argument, Language, message};
 use crate::native::experiment::File;
-use crate::view::checker::grade::Grade;
 
 #[derive(Debug, clap::Args)]
 pub struct Arguments {

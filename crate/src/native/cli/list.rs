@@ -7,10 +7,10 @@ use serde_json::{Value as Json, json};
 
 use super::knobs::Knobs;
 use super::{Outcome, print, print_output};
+use crate::commands::listing::{Entry, Listing, is_path, run_modes};
 use crate::experiment::{Client, Experiment, Knob, Role, ServerNode, Topic};
 use crate::message::{Language, Message};
 use crate::native::experiment;
-use crate::view::listing::{Entry, Listing, is_path, run_modes};
 
 const WORDS_FILE: &str = include_str!("../../../../book/search.toml");
 

@@ -7,10 +7,12 @@ use comfy_table::{CellAlignment, Table};
 use serde_json::{Map, Value as Json, json};
 
 use super::{Outcome, print};
+use crate::commands::table;
 use crate::record::{
     Batch, BatchBuilder, Batches, Compression, CompressionRatio, HeaderRef, ProducerIdentity, RECORD_BATCH_OVERHEAD,
 };
-use crate::view::{BATCH_HEADER, BatchSizes, FieldSize, RECORD_FIELDS, table};
+use crate::view::inspect::{BATCH_HEADER, RECORD_FIELDS};
+use crate::view::log_sizes::{BatchSizes, FieldSize};
 
 #[derive(Debug, clap::Args)]
 #[command(group = ArgGroup::new("record").multiple(true).conflicts_with("file"))]

@@ -35,10 +35,10 @@ use clap::error::{ContextKind, ErrorKind};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use super::{random_seed, runtime};
+use crate::commands::output::{ExitStatus, Output};
 use crate::message::Language;
 use crate::pasted::note_on_arguments;
 use crate::tools::{AbsentTool, ToolKind, script_name};
-use crate::view::output::{ExitStatus, Output};
 
 const BIND_ADVICE: &str = "--bind must be an address of this machine.";
 

@@ -7,14 +7,14 @@ use std::sync::Arc;
 use super::knobs::Knobs;
 use super::run_java::is_java_file;
 use super::{Outcome, print_output, remark};
+use crate::commands::report::{self, RunOptions, RunResults};
+use crate::commands::topic_option::parse_topic;
 use crate::experiment::{Ran, Report, RunMode, Variant};
 use crate::lab::RUN_MAX;
 use crate::message::{Argument, Language, Message, message};
 use crate::native::run_mode::{self, Hooks, RunError};
 use crate::node::{Address, Duration, NewTopic};
 use crate::script::syntax::duration;
-use crate::view::report::{self, RunOptions, RunResults};
-use crate::view::topic_option::parse_topic;
 
 const AFTER_HELP: &str = "\
 Examples:

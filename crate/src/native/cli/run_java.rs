@@ -6,12 +6,12 @@ use std::process::ExitCode;
 
 use super::Outcome;
 use super::run::{Arguments, own_executable};
+use crate::commands::java_run::{self, Conclusion, JavaOptions, JavaRun, check_arguments};
 use crate::experiment::RunMode;
 use crate::java::Stream;
 use crate::message::{Argument, Message};
 use crate::native::experiment::compile_java;
 use crate::native::{random_seed, run_mode};
-use crate::view::java_run::{self, Conclusion, JavaOptions, JavaRun, check_arguments};
 
 pub fn is_java_file(path: &str) -> bool {
     java_run::is_java_file(path, Path::new(path).is_dir())

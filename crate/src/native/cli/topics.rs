@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use crate::commands::topic_option::parse_topic;
 use crate::native::client::with_admin;
 use crate::native::shell::Routes;
 use crate::node::{AdminCommand, Command, NewTopic, Reply};
-use crate::view::topic_option::parse_topic;
 
 pub const FORM: &str = "NAME:PARTITIONS[:REPLICAS]";
 

@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use super::file::File;
+use crate::commands::java_run::{CompiledFile, compile_files};
 use crate::experiment::reader::ReadError;
 use crate::message::{Argument, Message};
-use crate::view::java_run::{CompiledFile, compile_files};
 
 /// The error has all compile errors, each with its source line.
 pub(crate) fn compile_java(paths: &[String]) -> Result<Vec<CompiledFile>, Message> {

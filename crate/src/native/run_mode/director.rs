@@ -7,6 +7,7 @@ use tokio::sync::mpsc;
 use super::clients::{ClientReply, Clients};
 use super::progress::Progress;
 use super::{Cluster, NodeChange, NodeEvent, Outcome, Ran, RunError};
+use crate::commands::java_run::Print;
 use crate::experiment::Party;
 use crate::lab::{RUN_MAX, WARM_UP_MAX};
 use crate::message::{Message, message};
@@ -17,7 +18,6 @@ use crate::node::{Duration, Instant, earliest};
 use crate::ordered::BTreeMap;
 use crate::runner::{FaultStep, FaultStepKind, Order, ProcessIds, Programs};
 use crate::sim::{Fault, ProcessId};
-use crate::view::java_run::Print;
 
 /// A shorter wait uses no timer, because tokio rounds those up to 1 ms. A Java program has one after every call.
 const TIMER_MIN: Duration = Duration::from_us(200);

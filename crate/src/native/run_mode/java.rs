@@ -7,9 +7,9 @@ use super::hooks::{ExternalCluster, Hooks};
 use super::processes::{self, Processes};
 use super::progress::Progress;
 use super::{RunError, block_on, proxies};
+use crate::commands::java_run::{JavaRun, Print};
 use crate::native::shell::Clock;
 use crate::runner::Programs;
-use crate::view::java_run::{JavaRun, Print};
 
 /// Runs them on our own nodes, which are started from the binary at `steplog`. Returns them after their end.
 pub(crate) fn on_processes(run: &JavaRun, steplog: &Path, print: Print<'_>) -> Result<Programs, RunError> {

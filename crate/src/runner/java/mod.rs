@@ -17,11 +17,11 @@ use self::host::{HostState, RunHost};
 pub(crate) use self::operation::Operation;
 use self::output::Output;
 use super::context::Context;
-use super::program::{Outline, Position, Program};
+use super::program::{Ending, Inspection, Lifecycle, Outline, Position, Program};
 use super::recorder::ProgramNote;
 use crate::experiment::Experiment;
 use crate::experiment::java::{HANDLE_METHOD, executable};
-use crate::java::{Bytecode, Clock, Exit, Host, Location, Machine, Source, Stream, ThreadState};
+use crate::java::{Bytecode, Clock, Exit, Host, Location, Machine, Stream};
 use crate::message::{Message, message};
 use crate::node::{CallId, Duration, Instant, Reply, Rng, earliest};
 use crate::ordered::BTreeMap;
@@ -45,23 +45,8 @@ pub(crate) struct JavaSetup {
     pub is_command: bool,
 }
 
-/// How a process has ended.
 #[derive(Debug, Clone)]
-pub(crate) enum Ending {
-    Exited {
-        /// `None` if it was killed, because its shutdown hooks did not finish.
-        code: Option<i32>,
-        /// It got Ctrl-C at its `stop_at`.
-        is_timed: bool,
-    },
-    /// By the reader.
-    Killed,
-    /// It has reached a limit, or something that is not supported.
-    Stopped { why: Message, at: Option<Location> },
-}
-
-#[derive(Debug, Clone)]
-pub(crate) struct Java {
+pub(super) struct Java {
     setup: JavaSetup,
     source: Arc<JavaProgram>,
     code: Result<Arc<Bytecode>, Message>,
@@ -73,7 +58,7 @@ pub(crate) struct Java {
     /// Of its last start.
     output: Output,
     /// How many sends have succeeded since its last start.
-    pub sent: u64,
+    sent: u64,
 }
 
 #[derive(Debug, Clone)]
@@ -115,43 +100,8 @@ impl Java {
         }
     }
 
-    pub fn files(&self) -> &[Source] {
-        &self.source.files
-    }
-
-    /// Whether it uses the supplied `handle(record)`.
-    pub fn handles_records(&self) -> bool {
-        self.code.as_ref().is_ok_and(|code| code.calls_host(HANDLE_METHOD))
-    }
-
-    pub fn output(&self) -> &Output {
-        &self.output
-    }
-
-    pub fn ending(&self) -> Option<&Ending> {
+    fn ending(&self) -> Option<&Ending> {
         if let State::Ended(ending) = &self.state { Some(ending) } else { None }
-    }
-
-    pub fn is_running(&self) -> bool {
-        self.jvm().is_some()
-    }
-
-    /// Why it last exited with an error, even if it has restarted since.
-    pub fn last_error(&self) -> Option<&Message> {
-        self.errors.last()
-    }
-
-    /// Whether it is running its shutdown hooks.
-    pub fn is_interrupted(&self) -> bool {
-        self.jvm().is_some_and(|jvm| jvm.is_interrupted)
-    }
-
-    pub fn busy_notice(&self) -> Option<Message> {
-        self.jvm()?.machine.busy_notice()
-    }
-
-    pub fn threads(&self) -> Vec<ThreadState> {
-        self.jvm().map_or_else(Vec::new, |jvm| jvm.machine.threads())
     }
 
     fn jvm(&self) -> Option<&Jvm> {
@@ -213,28 +163,6 @@ impl Java {
         }
     }
 
-    /// Why it has failed, if it has.
-    pub fn failure(&self) -> Option<Message> {
-        match self.ending()? {
-            Ending::Stopped { why, at } => {
-                let name = &self.files().get(at.map_or(0, |at| at.source))?.name;
-                let position = at.map_or_else(|| name.clone(), |at| format!("{name}:{}", at.line));
-                Some(Message::joined(vec![Message::verbatim(position), why.clone()], ": "))
-            }
-            Ending::Exited { code: Some(code), is_timed: false } if *code != 0 && !self.setup.is_command => {
-                let errors = self.output.lines().rev().take_while(|(stream, _)| *stream == Stream::Error);
-                let mut lines: Vec<_> = errors
-                    .take(QUOTED_LINES_MAX)
-                    .map(|(_, line)| Message::verbatim(line.replace('\t', "  ")))
-                    .collect();
-                lines.push(message!("runner-java-exit", code));
-                lines.reverse();
-                Some(Message::joined(lines, "\n"))
-            }
-            _ => None,
-        }
-    }
-
     /// Lets the running process act on the run. `act` returns the line at which it has stopped.
     fn with_host(
         &mut self,
@@ -269,7 +197,7 @@ impl Program for Java {
 
     /// Runs one time slice.
     fn resume(&mut self, cx: &mut Context<'_>) {
-        if !self.is_running() {
+        if self.jvm().is_none() {
             return self.start(cx);
         }
         let now = Clock { us: cx.now.0, epoch_ms: self.setup.epoch_ms.saturating_add_unsigned(cx.now.0 / 1000) };
@@ -310,7 +238,7 @@ impl Program for Java {
         }
     }
 
-    fn interrupt(&mut self, cx: &mut Context<'_>) {
+    fn interrupt(&mut self, cx: &mut Context<'_>) -> bool {
         match &mut self.state {
             State::Running(jvm) if !jvm.is_interrupted => {
                 (jvm.is_interrupted, jvm.deadline) = (true, Some(cx.now + HOOKS_MAX));
@@ -319,17 +247,17 @@ impl Program for Java {
             State::New | State::StartsAt(_) => self.end(Ending::Killed, cx),
             State::Running(_) | State::Ended(_) => {}
         }
+        true
     }
 
-    fn stop(&mut self) {
-        if self.ending().is_none() {
-            self.state = State::Ended(Ending::Killed);
+    /// Stepping stops at a crash, as at an exit.
+    fn stop(&mut self) -> Option<ProgramNote> {
+        if self.ending().is_some() {
+            return None;
         }
+        self.state = State::Ended(Ending::Killed);
+        self.setup.stops_at_lines.then_some(ProgramNote::Stopped(None))
     }
-
-    fn on_killed(&mut self) {}
-
-    fn on_edited(&mut self, _: &Experiment) {}
 
     fn position(&self) -> Position {
         Position {
@@ -340,14 +268,52 @@ impl Program for Java {
 
     fn outline<'a>(&self, _: &'a Experiment) -> Outline<'a> {
         let times = self.source.processing.iter().copied();
-        Outline {
-            processing_time: self.handles_records().then(|| times.max().unwrap_or_default()),
-            ..Outline::default()
+        Outline { processing_time: times.max().unwrap_or_default(), ..Outline::default() }
+    }
+
+    /// Whether it uses the supplied `handle(record)`.
+    fn handles_records(&self, _: &Experiment) -> bool {
+        self.code.as_ref().is_ok_and(|code| code.calls_host(HANDLE_METHOD))
+    }
+
+    fn lifecycle(&self) -> Lifecycle<'_> {
+        Lifecycle {
+            is_running: self.jvm().is_some(),
+            is_interrupted: self.jvm().is_some_and(|jvm| jvm.is_interrupted),
+            ending: self.ending(),
+            last_error: self.errors.last(),
+            busy_notice: self.jvm().and_then(|jvm| jvm.machine.busy_notice()),
         }
     }
 
-    fn as_java(&self) -> Option<&Java> {
-        Some(self)
+    fn failure(&self) -> Option<Message> {
+        match self.ending()? {
+            Ending::Stopped { why, at } => {
+                let name = &self.source.files.get(at.map_or(0, |at| at.source))?.name;
+                let position = at.map_or_else(|| name.clone(), |at| format!("{name}:{}", at.line));
+                Some(Message::joined(vec![Message::verbatim(position), why.clone()], ": "))
+            }
+            Ending::Exited { code: Some(code), is_timed: false } if *code != 0 && !self.setup.is_command => {
+                let errors = self.output.lines().rev().take_while(|(stream, _)| *stream == Stream::Error);
+                let mut lines: Vec<_> = errors
+                    .take(QUOTED_LINES_MAX)
+                    .map(|(_, line)| Message::verbatim(line.replace('\t', "  ")))
+                    .collect();
+                lines.push(message!("runner-java-exit", code));
+                lines.reverse();
+                Some(Message::joined(lines, "\n"))
+            }
+            _ => None,
+        }
+    }
+
+    fn inspect(&self, with_threads: bool) -> Option<Inspection<'_>> {
+        Some(Inspection {
+            files: &self.source.files,
+            output: self.output.lines().collect(),
+            sent: self.sent,
+            threads: self.jvm().filter(|_| with_threads).map_or_else(Vec::new, |jvm| jvm.machine.threads()),
+        })
     }
 
     fn boxed(&self) -> Box<dyn Program> {

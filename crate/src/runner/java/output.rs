@@ -12,7 +12,7 @@ const LINE_BYTES_MAX: usize = 10_000;
 
 /// A clone shares the lines, which keeps keyframes small.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Output {
+pub(super) struct Output {
     lines: Arc<VecDeque<(Stream, Arc<str>)>>,
     /// The last line of each stream, until its line break.
     open: [String; 2],

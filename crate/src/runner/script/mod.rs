@@ -22,19 +22,14 @@ use super::context::Context;
 use super::limits::ITEM_BYTES;
 use super::process::Overrides;
 use super::program::{Outline, Position, Program};
+use super::recorder::ProgramNote;
 use super::stream::US_PER_SECOND;
 use crate::experiment::{Experiment, Stream};
 use crate::node::{CallId, Duration, Instant, Reply, SeekTo, TopicPartition};
 use crate::script::program::{Program as Source, StatementKind};
 
-/// A client's script, before its first line.
-pub(super) fn load(experiment: &Experiment, client: &str) -> Option<Box<dyn Program>> {
-    let index = experiment.programs.iter().position(|program| program.client == client)?;
-    experiment.programs[index].java_source().is_none().then(|| Box::new(Script { index, ..Script::default() }) as _)
-}
-
 #[derive(Debug, Clone, Default)]
-struct Script {
+pub(super) struct Script {
     /// Into the experiment's programs.
     index: usize,
     state: State,
@@ -91,6 +86,11 @@ enum State {
 }
 
 impl Script {
+    /// Before its first line. `index` is into the experiment's programs.
+    pub fn new(index: usize) -> Script {
+        Script { index, ..Script::default() }
+    }
+
     fn source<'a>(&self, experiment: &'a Experiment) -> &'a Source {
         &experiment.programs[self.index]
     }
@@ -153,9 +153,10 @@ impl Program for Script {
         self.state = Interpreter::new(self, cx).on_timeout(state);
     }
 
-    fn stop(&mut self) {
+    fn stop(&mut self) -> Option<ProgramNote> {
         self.state = State::Ready;
         self.scope.cursor = Default::default();
+        None
     }
 
     fn on_killed(&mut self) {
@@ -188,12 +189,11 @@ impl Program for Script {
             StatementKind::ProduceRaw(raw) => Some(raw.topic.as_str()),
             _ => None,
         });
-        Outline {
-            producer: source.used_producer(),
-            topics: topics.collect(),
-            processing_time: source.handles_records().then(|| source.processing_time()),
-            stream: self.stream(source),
-        }
+        Outline { topics: topics.collect(), processing_time: source.processing_time(), stream: self.stream(source) }
+    }
+
+    fn handles_records(&self, experiment: &Experiment) -> bool {
+        self.source(experiment).handles_records()
     }
 
     fn boxed(&self) -> Box<dyn Program> {

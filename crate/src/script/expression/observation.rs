@@ -146,7 +146,7 @@ pub enum Argument {
     Name(String),
     /// A node id, an offset, a timestamp or a list of send ids.
     Value(Expr),
-    /// The number of a [`crate::view::MarkKind`].
+    /// The number of a [`crate::history::kinds::MarkKind`].
     MarkKind(u8),
     ApiKey(i16),
 }
@@ -268,7 +268,7 @@ const SIGNATURES: &[Signature] = {
     ]
 };
 
-/// The name and number of each [`crate::view::MarkKind`], which this module cannot import.
+/// The name and number of each [`crate::history::kinds::MarkKind`], which this module cannot import.
 pub(super) const MARK_KINDS: &[(&str, u8)] = &[
     ("send-called", 0),
     ("ok", 1),

@@ -38,7 +38,7 @@ impl Expr {
 impl Program {
     fn has_measured_send(&self) -> bool {
         let mut sends = self.steps.iter().enumerate().filter(|(_, step)| matches!(step.what, StatementKind::Send(_)));
-        self.java_source().is_some()
+        self.source().java().is_some()
             || sends.any(|(index, _)| !self.blocks_around(index).any(|(_, head)| head.is_endless()))
     }
 }

@@ -96,7 +96,7 @@ impl Surroundings<'_> {
     }
 
     fn program_of(&self, client: &str) -> Option<&Program> {
-        self.programs.iter().find(|program| program.client == client && program.java_source().is_none())
+        self.programs.iter().find(|program| program.client == client)?.source().script()
     }
 }
 

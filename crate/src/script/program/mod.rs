@@ -14,17 +14,18 @@ use crate::script::question::{QueryKind, Question};
 
 mod blocks;
 mod java;
-mod java_source;
 mod parse;
 pub mod plugins;
+mod source;
 mod statement;
 
 pub use java::{JavaLine, JavaListing};
 pub(crate) use java::{Surroundings, string_literal};
-pub use java_source::JavaProgram;
 pub use parse::Announced;
 pub(crate) use parse::{HANDLED, Parsed, STATEMENTS, parse_all};
 use plugins::{Interceptor, PartitionerRules};
+pub use source::JavaProgram;
+pub(crate) use source::ProgramSource;
 pub use statement::{ConsumerCall, DatabaseCall, Offsets, PollGoal, Query, TransactionCall, WorkersCall};
 pub(crate) use statement::{INTERVAL_MIN, POLL_UNTIL_TIMEOUT, QUERY_INTERVAL};
 
@@ -217,6 +218,7 @@ pub enum StatementKind {
         end: u32,
     },
     Workers(WorkersCall),
+    /// Never part of a script: it is the only step of a program that is written in Java.
     Java(JavaProgram),
 }
 

@@ -3,9 +3,9 @@
 
 mod entries;
 mod lookup;
-pub(super) mod narration;
+pub(crate) mod narration;
 mod part;
-pub(super) mod replica;
+pub(crate) mod replica;
 mod segment;
 
 pub use lookup::{Found, IndexEntry, Lookup, TimeIndexEntry};

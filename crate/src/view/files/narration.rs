@@ -3,11 +3,11 @@
 use super::segment::visit_records;
 use super::{Directory, File, FileKind, entries, replica};
 use crate::experiment::FilesFocus;
+use crate::history::observer::Observer;
 use crate::log::log_directory_name;
 use crate::message::{Message, message};
 use crate::node::TopicPartition;
 use crate::script::expression::{Argument, FileObservation, Value};
-use crate::view::observer::Observer;
 
 /// The files of the leader, or of this broker.
 fn directory(observer: &Observer<'_>, partition: &TopicPartition, broker: Option<i32>) -> Option<Directory> {
@@ -15,11 +15,7 @@ fn directory(observer: &Observer<'_>, partition: &TopicPartition, broker: Option
     replica::read(observer.snapshot.lab, node, &log_directory_name(&partition.topic, partition.partition))
 }
 
-pub(in crate::view) fn observe(
-    observer: &Observer<'_>,
-    wanted: FileObservation,
-    arguments: &[Argument],
-) -> Option<Value> {
+pub(crate) fn observe(observer: &Observer<'_>, wanted: FileObservation, arguments: &[Argument]) -> Option<Value> {
     let [Argument::Partition(partition), rest @ ..] = arguments else { return None };
     let directory = directory(observer, partition, None)?;
     let number = || match rest {
@@ -90,7 +86,7 @@ fn flushed_offset(directory: &Directory) -> Option<i64> {
 }
 
 /// Checks that what a step's `files` names exists at the step's event.
-pub(in crate::view) fn check(observer: &Observer<'_>, focus: &FilesFocus) -> Result<(), Message> {
+pub(crate) fn check(observer: &Observer<'_>, focus: &FilesFocus) -> Result<(), Message> {
     let directory =
         directory(observer, &focus.partition, focus.broker).ok_or_else(|| message!("narration-no-partition"))?;
     let mut part = None;

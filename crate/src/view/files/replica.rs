@@ -7,11 +7,11 @@ use super::{Directory, File, FileInfo, FileKind};
 use crate::broker::Server;
 use crate::config::topic_key;
 use crate::disk::{Disk, FileId, MemoryDisk};
+use crate::history::run::Snapshot;
+use crate::history::state::servers;
 use crate::lab::Lab;
 use crate::log::parse_log_directory_name;
 use crate::node::TopicPartition;
-use crate::view::Snapshot;
-use crate::view::state::servers;
 
 /// Whole entries of both indexes.
 const INDEX_BLOCK_BYTES: u64 = 24 * 64;
@@ -34,7 +34,7 @@ pub struct ReplicaDirectory {
 }
 
 /// By node, then by name. Includes internal topics and the metadata log.
-pub(in crate::view) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
+pub(crate) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
     let mut replicas = Vec::new();
     for (node, server) in servers(snapshot.lab) {
         let disk = readable(server);
@@ -54,7 +54,7 @@ pub(in crate::view) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
 }
 
 /// The files of a partition, and those of the log directory that holds it.
-pub(in crate::view) fn read(lab: &Lab, node: i32, name: &str) -> Option<Directory> {
+pub(crate) fn read(lab: &Lab, node: i32, name: &str) -> Option<Directory> {
     let (_, server) = servers(lab).find(|(id, _)| *id == node)?;
     let mut written = readable(server);
     let mut flushed = written.clone();

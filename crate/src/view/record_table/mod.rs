@@ -7,13 +7,13 @@ use std::cmp::Reverse;
 use serde::{Deserialize, Serialize};
 
 use self::pattern::Pattern;
-use super::observer::history::PartitionHistory;
-use super::observer::logs::{PartitionLog, ReplicaLog, visit_records};
-use super::observer::{Observer, display_text, value_text};
-use super::payload::Payload;
-use super::scene::batch_view;
-use super::story::since;
-use super::{RecordView, Snapshot};
+use super::scene::{RecordView, batch_view};
+use crate::history::accumulated::PartitionHistory;
+use crate::history::observer::Observer;
+use crate::history::observer::logs::{PartitionLog, ReplicaLog, visit_records};
+use crate::history::payload::{Payload, display_text, value_text};
+use crate::history::run::Snapshot;
+use crate::history::story::since;
 use crate::node::TopicPartition;
 use crate::record::Record;
 use crate::sorting::SharedSort;
@@ -84,7 +84,7 @@ struct Found<'a> {
 }
 
 impl Snapshot<'_> {
-    pub(super) fn record_table(&self, query: &RecordQuery) -> RecordTable {
+    pub(crate) fn record_table(&self, query: &RecordQuery) -> RecordTable {
         let (observer, pattern) = (Observer::new(*self), Pattern::new(&query.text, query.is_whole_word));
         let (mut table, mut all) = (RecordTable::default(), Vec::new());
         let names = observer.logs().partitions.keys();
@@ -113,7 +113,7 @@ impl Snapshot<'_> {
     }
 
     /// With more of its key, value and headers than in a table.
-    pub(super) fn record_row(&self, name: &TopicPartition, offset: i64) -> Option<RecordRow> {
+    pub(crate) fn record_row(&self, name: &TopicPartition, offset: i64) -> Option<RecordRow> {
         let observer = Observer::new(*self);
         let found = Found { offsets: vec![offset], ..Found::read(&observer, name, |_| offset)? };
         found.rows(&observer, RECORD_BYTES_MAX).pop()

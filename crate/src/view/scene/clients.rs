@@ -2,20 +2,20 @@
 
 use super::TopicFilter;
 use super::elision::{Interest, elide, narrower, shared_mark};
-use super::types::{
-    ClientView, ListItem, NetworkFault, NetworkView, RecordList, RecordMark, RecordView, SceneOptions, Status,
-    ThreadView,
-};
+use super::types::{ClientView, ListItem, NetworkFault, NetworkView, RecordList, RecordView, SceneOptions, ThreadView};
 use crate::experiment::ClientKind;
+use crate::history::accumulated::{ClientHistory, OlderRecords, Processed, Received, Send, SendState, Sender, acks};
+use crate::history::observer::Observer;
+use crate::history::observer::consumption::Consumed;
+use crate::history::observer::logs::Presence;
+use crate::history::payload::{display_text, value_text};
+use crate::history::state;
+use crate::history::status::{RecordMark, Status};
+use crate::history::story::{FrameKind, FrameRow};
 use crate::node::{ConsumerRecord, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::runner::Thread;
 use crate::sim::WriteId;
-use crate::view::observer::consumption::Consumed;
-use crate::view::observer::history::{ClientHistory, OlderRecords, Processed, Received, Send, SendState, Sender, acks};
-use crate::view::observer::logs::Presence;
-use crate::view::observer::{Observer, display_text, value_text};
-use crate::view::{FrameKind, FrameRow, state};
 use crate::wire::ApiKey;
 
 /// What fits on a card: this many worker threads, each on one line.

@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
+use crate::history::status::RecordMark;
 use crate::ordered::BTreeSet;
-use crate::view::RecordMark;
 
 /// Room for the newest record, a marked one, and a gap before each.
 const WIDTH_MIN: usize = 4;

@@ -5,22 +5,21 @@ mod elision;
 mod partitions;
 mod quorum;
 mod real_clients;
-pub(super) mod shares;
-pub(super) mod types;
+pub(crate) mod shares;
+pub(crate) mod types;
 
 use self::partitions::Partitions;
 pub(super) use self::partitions::batch_view;
-use self::types::{
-    ExpiringSession, LagChart, NodeView, Outcome, OutputLine, Reading, ReadingValue, Scene, SceneOptions, Status,
-    Totals,
-};
-use super::narration::{format_value, with_labels};
-use super::observer::Observer;
-use super::observer::consumption::Consumed;
-use super::observer::history::{OlderRecords, client_of, node_of};
-use super::{GroupView, Snapshot, state};
+pub(crate) use self::types::*;
+use super::format::{format_value, with_labels};
 use crate::config::broker_key;
 use crate::experiment::{ClientKind, Detail, Presentation, Role, Text};
+use crate::history::accumulated::OlderRecords;
+use crate::history::observer::Observer;
+use crate::history::observer::consumption::Consumed;
+use crate::history::run::Snapshot;
+use crate::history::state::{self, GroupView, client_of, node_of};
+use crate::history::status::Status;
 use crate::node::Duration;
 use crate::script::expression::{Expr, Value};
 
@@ -86,7 +85,7 @@ impl Snapshot<'_> {
 }
 
 impl Observer<'_> {
-    pub(super) fn outcome(&self, presentation: &Presentation) -> Outcome {
+    pub(crate) fn outcome(&self, presentation: &Presentation) -> Outcome {
         let counters = presentation.counters.iter();
         let counters =
             counters.map(|counter| self.reading(presentation, &counter.label, &counter.is, "", counter.alarm));

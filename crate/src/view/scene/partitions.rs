@@ -6,18 +6,20 @@ use bytes::Bytes;
 
 use super::elision::{Interest, elide, narrower, shared_mark};
 use super::types::{
-    BatchView, Column, PartitionView, PositionView, ReassignmentView, RecordMark, RecordView, ReplicaView, SceneOptions,
+    BatchView, Column, PartitionView, PositionView, ReassignmentView, RecordView, ReplicaView, SceneOptions,
 };
 use super::{TopicFilter, shares};
 use crate::experiment::{Detail, Presentation};
+use crate::history::accumulated::PartitionHistory;
+use crate::history::observer::Observer;
+use crate::history::observer::logs::{Decoded, Entry, PartitionLog, ReplicaLog, decode};
+use crate::history::payload::{display_text, value_text};
+use crate::history::run::Snapshot;
+use crate::history::state::servers;
+use crate::history::status::RecordMark;
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
 use crate::record::{Batch, add_to_sequence};
-use crate::view::Snapshot;
-use crate::view::observer::history::PartitionHistory;
-use crate::view::observer::logs::{Decoded, Entry, PartitionLog, ReplicaLog, decode};
-use crate::view::observer::{Observer, display_text, value_text};
-use crate::view::state::servers;
 
 /// The decoded records of each batch that has a cell, by leader epoch and base offset. Replicas share them.
 type DecodedBatches = BTreeMap<(i32, i64), Vec<Decoded>>;

@@ -2,11 +2,12 @@
 
 use super::TopicFilter;
 use super::clients::{Card, network};
-use super::types::{ClientView, CommittedView, RealClientView, SceneOptions, Status};
+use super::types::{ClientView, CommittedView, RealClientView, SceneOptions};
 use crate::experiment::ClientKind;
 use crate::gateway::real_client::RealClient;
-use crate::view::observer::Observer;
-use crate::view::observer::history::{ClientHistory, Sender};
+use crate::history::accumulated::{ClientHistory, Sender};
+use crate::history::observer::Observer;
+use crate::history::status::Status;
 
 /// Of the clients that are not connected, only the newest have a card.
 const DISCONNECTED_MAX: usize = 8;

@@ -3,13 +3,13 @@
 use serde::Serialize;
 
 use super::clients::Card;
-use super::types::{ClientView, SceneOptions, Status};
+use super::types::{ClientView, SceneOptions};
 use crate::experiment::ClientKind;
+use crate::history::accumulated::{ClientHistory, Sender};
+use crate::history::observer::Observer;
+use crate::history::status::Status;
+use crate::history::story::{Lane, real_member, since};
 use crate::node::{RecordState, TopicPartition};
-use crate::view::Lane;
-use crate::view::observer::Observer;
-use crate::view::observer::history::{ClientHistory, Sender};
-use crate::view::story::{real_member, since};
 
 /// A share group's progress in one partition.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -5,9 +5,10 @@ use serde::{Deserialize, Serialize};
 use super::quorum::VoterView;
 use super::shares::ShareView;
 use crate::experiment::{ClientKind, Text};
+use crate::history::accumulated::Rejection;
+use crate::history::state::{GroupView, RowView, TransactionView};
+use crate::history::status::{RecordMark, Status};
 use crate::node::TopicPartition;
-use crate::view::observer::history::Rejection;
-use crate::view::{GroupView, RowView, TransactionView};
 
 /// How much a scene shows.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -175,24 +176,6 @@ pub struct Totals {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum Status {
-    /// A client that has made no call yet.
-    Idle,
-    Running,
-    Paused,
-    Crashed,
-    PowerCut,
-    DiskLost,
-    ShutDown,
-    Starting,
-    /// A client after `close()`.
-    Closed,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct NodeView {
@@ -333,36 +316,6 @@ pub struct BatchView {
     pub producer_epoch: i16,
     /// Of this record, not of the batch's first. −1 without idempotence.
     pub sequence: i32,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum RecordMark {
-    /// Acknowledged, and not in the leader's log.
-    Lost,
-    /// In this replica but not in the leader's log, and not lost.
-    Diverged,
-    /// A later copy, or a record that is received or processed again.
-    Duplicate,
-    /// After a record that its producer sent later.
-    Reordered,
-    Aborted,
-    /// Its transaction has no marker yet.
-    Open,
-    CommitMarker,
-    AbortMarker,
-    /// Reported as failed, yet in the log.
-    Written,
-    /// Below the committed offset, but never processed.
-    Skipped,
-    /// Compaction has removed the record at this offset. Its cell has no key, value or batch.
-    Compacted,
-    /// A real client has fetched this offset before.
-    FetchedAgain,
-    /// Deleted before a consumer that was reading the partition had received it.
-    Missed,
 }
 
 /// A list of records, shortened with gaps.
@@ -521,23 +474,6 @@ impl SceneOptions {
 impl Around {
     pub fn new(partition: usize, offset: i64) -> Around {
         Around { partition, offset }
-    }
-}
-
-impl Status {
-    /// The value of `status()` in narration, and the name in the page.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Status::Idle => "idle",
-            Status::Running => "running",
-            Status::Paused => "paused",
-            Status::Crashed => "crashed",
-            Status::PowerCut => "power-cut",
-            Status::DiskLost => "disk-lost",
-            Status::ShutDown => "shut-down",
-            Status::Starting => "starting",
-            Status::Closed => "closed",
-        }
     }
 }
 

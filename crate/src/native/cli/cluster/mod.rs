@@ -16,13 +16,13 @@ use tokio::sync::mpsc;
 use self::commands::{Event, Nodes};
 use self::network::Network;
 use super::{Outcome, memory_limit, print, topics};
+use crate::commands::topic_option::DEFAULT_REPLICAS;
 use crate::disk::DiskError;
 use crate::gateway::AddressOptions;
 use crate::native::nodes::{TemporaryDirectory, topology};
 use crate::native::os::{Signal, StopSignals};
 use crate::native::{file_disk, logging, text};
 use crate::node::NewTopic;
-use crate::view::topic_option::DEFAULT_REPLICAS;
 
 /// Nodes that have not ended by then are killed.
 const SHUTDOWN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(30);

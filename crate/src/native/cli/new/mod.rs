@@ -5,9 +5,9 @@ use std::io::{ErrorKind, Write};
 use std::path::Path;
 
 use super::{Outcome, print_output};
+use crate::commands::new_lesson::NewLesson;
 use crate::message::Language;
 use crate::native::experiment;
-use crate::view::new_lesson::NewLesson;
 
 #[derive(Debug, clap::Args)]
 pub struct Arguments {

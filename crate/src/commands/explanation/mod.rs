@@ -1,0 +1,74 @@
+//! Plays a lesson to its end without a page, and keeps the scene of each step.
+
+mod picture;
+mod text;
+
+use std::sync::Arc;
+
+pub(crate) use self::text::explain;
+use crate::experiment::Variant;
+use crate::history::run::WarmUp;
+use crate::history::unplayable::{RunError, Unplayable};
+use crate::message::{Message, message};
+use crate::view::narration::{Narrator, StepView};
+use crate::view::scene::{Scene, SceneOptions};
+
+/// A lesson played to its end, as `steplog explain` prints it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Explanation {
+    /// Each step that was reached, with its scene.
+    pub steps: Vec<(StepView, Scene)>,
+    /// The scene after the last event.
+    pub end: Scene,
+    /// The index of the right choice of the lesson's question.
+    pub answer: Option<usize>,
+    /// The mistakes in the lesson, and the programs that could not continue.
+    pub problems: Vec<String>,
+    problem_messages: Vec<Message>,
+}
+
+impl Explanation {
+    pub fn of(variant: &Variant, options: &SceneOptions) -> Result<Explanation, Unplayable> {
+        Ok(Explanation::with_seed(variant, None, options)?)
+    }
+
+    /// `seed` replaces the experiment's own.
+    pub(super) fn with_seed(
+        variant: &Variant,
+        seed: Option<u64>,
+        options: &SceneOptions,
+    ) -> Result<Explanation, RunError> {
+        let presentation = &variant.presentation;
+        let mut run = WarmUp::new(Arc::new(variant.experiment.clone()), seed)?.finish()?;
+        while !run.is_story_current() {
+            run.advance();
+        }
+        let mut narrator = Narrator::new(presentation);
+        let mut steps = Vec::new();
+        narrator.observe(&run.frontier_snapshot());
+        loop {
+            for step in narrator.steps().iter().skip(steps.len()) {
+                let options = SceneOptions { topics: step.topics.clone(), ..options.clone() };
+                steps.push((step.clone(), run.frontier_snapshot().scene(presentation, &options)));
+            }
+            if run.has_ended() {
+                break;
+            }
+            match run.advance() {
+                true => narrator.observe(&run.frontier_snapshot()),
+                false => narrator.finish(&run.frontier_snapshot()),
+            }
+        }
+        let failures = run.failures().into_iter();
+        let failures = failures.map(|(client, reason)| message!("explain-program-failed", client, reason));
+        let problem_messages: Vec<Message> = narrator.problems().iter().cloned().chain(failures).collect();
+        Ok(Explanation {
+            steps,
+            end: run.frontier_snapshot().scene(presentation, options),
+            answer: narrator.answer(),
+            problems: problem_messages.iter().map(Message::to_string).collect(),
+            problem_messages,
+        })
+    }
+}

@@ -1,0 +1,64 @@
+//! What `steplog explain` prints: a lesson's narration, and the mistakes in it.
+
+use super::Explanation;
+use super::picture::picture;
+use crate::commands::output::{ExitStatus, Output, escape_controls};
+use crate::experiment::Variant;
+use crate::message::{Argument, Language, Message, message};
+use crate::view::scene::SceneOptions;
+
+/// The columns of a log and the items of a list, about as many as the page shows.
+const COLUMNS: usize = 12;
+const LIST_ITEMS: usize = 10;
+
+/// Plays each variant. `name` is the lesson's name or path on the command line.
+pub(crate) fn explain(name: &str, variants: &[Variant], language: Language) -> Output {
+    let (mut stdout, mut problems) = (String::new(), Vec::new());
+    for variant in variants {
+        let choices = variant.choices.iter().map(|(name, value)| format!(" --knob {name}={value}"));
+        let heading = format!("{name}{}", choices.collect::<String>());
+        stdout += &format!("== {heading}: {}\n\n", language.of(&variant.experiment.title));
+        let found = match Explanation::with_seed(variant, None, &SceneOptions::new(COLUMNS, LIST_ITEMS)) {
+            Ok(explanation) => {
+                stdout += &steps(variant, &explanation, language);
+                explanation.problem_messages
+            }
+            Err(error) => vec![error.to_message()],
+        };
+        problems.extend(found.iter().map(|problem| Message::verbatim(&heading).with_detail(problem)));
+    }
+    let stdout = escape_controls(&stdout);
+    if problems.is_empty() {
+        return Output { stdout, stderr: String::new(), status: ExitStatus::Success };
+    }
+    problems.insert(0, message!("explain-problems", count = problems.len()));
+    let error = Message::joined(problems, "\n  ").text(language);
+    Output { stdout, ..Output::error(ExitStatus::Failed, &error) }
+}
+
+fn steps(variant: &Variant, explanation: &Explanation, language: Language) -> String {
+    let draw = |scene| picture(scene, variant.presentation.cells, language);
+    let count = variant.presentation.steps.len();
+    let mut text = String::new();
+    for (number, (step, scene)) in (1..).zip(&explanation.steps) {
+        let (seconds, ms) = (step.us / 1_000_000, step.us / 1000 % 1000);
+        text += &format!("Step {number} of {count}, at {seconds}.{ms:03} s (event {})\n", step.event);
+        text += &format!("  {}\n", language.of(&step.text));
+        if let Some(frame) = &step.frame {
+            text += &format!("  {}\n", frame.summary);
+            for (name, value) in &frame.fields {
+                text += &format!("    {name} = {value}\n");
+            }
+        }
+        if let Some(question) = &step.question {
+            let choices: Vec<&str> = question.choices.iter().map(|choice| language.of(choice)).collect();
+            let answer = explanation.answer.and_then(|answer| choices.get(answer)).unwrap_or(&"?");
+            text += &format!("  {} [{}] Answer: {answer}\n", language.of(&question.text), choices.join(" | "));
+        }
+        text += &format!("\n{}\n", draw(scene));
+    }
+    if count == 0 || explanation.steps.len() < count {
+        text += &format!("At the end of the run\n\n{}\n", draw(&explanation.end));
+    }
+    text
+}

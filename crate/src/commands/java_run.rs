@@ -1,0 +1,257 @@
+//! `steplog run` for Java files: their programs, the cluster that they get, the simulated run, and how the command ends.
+
+use std::sync::Arc;
+
+use super::output::escape_controls;
+use crate::experiment::java::{Compilation, compile, kind_of};
+use crate::experiment::reader::{
+    DEFAULT_SEED, NODES_MAX, PARTITIONS_MAX, ReadError, check_new_topic_name, normalize, with_pasted_hint,
+};
+use crate::experiment::{
+    ADMIN, Client, ClientKind, Cluster, Experiment, Focus, Links, Opening, Role, RunMode, ServerNode, Text, Topic,
+};
+use crate::history::unplayable::RunError;
+use crate::java::{CompileError, Source, Stream, needed_sources};
+use crate::lab::{Lab, RUN_MAX};
+use crate::message::{Language, Message, message};
+use crate::node::{Duration, Instant, NewTopic};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::runner::{Ending, HOOKS_MAX, JavaSetup, Programs};
+use crate::script::program::JavaProgram;
+use crate::sim::{EPOCH_MS, LinkSpec, NoTrace};
+
+/// Kafka's default. Experiments run without it.
+const INITIAL_REBALANCE_DELAY: (&str, &str) = ("group.initial.rebalance.delay.ms", "3000");
+
+/// With the default time limit, a loop that sends without a pause would run for many minutes. This is about two million sends.
+const DEFAULT_EVENTS_MAX: u64 = 6_000_000;
+
+/// Receives what the programs print, as they print it.
+pub(crate) type Print<'a> = &'a mut dyn FnMut(Stream, &str);
+
+/// A file of the command line, compiled with the others whose classes it uses.
+pub(crate) struct CompiledFile {
+    path: String,
+    pub sources: Vec<Source>,
+    pub compilation: Arc<Compilation>,
+}
+
+/// `files` are paths and texts.
+pub(crate) fn compile_files(files: &[(String, String)]) -> Result<Vec<CompiledFile>, Vec<ReadError>> {
+    let source = |(path, text): &(String, String)| Source::new(file_name(path).to_owned(), &normalize(text), "");
+    let all: Vec<Source> = files.iter().map(source).collect();
+    let (mut compiled, mut errors) = (Vec::new(), Vec::new());
+    for (index, (path, _)) in files.iter().enumerate() {
+        let others = needed_sources(&all[index], &all).into_iter().filter(|other| *other != index);
+        let indexes: Vec<usize> = std::iter::once(index).chain(others).collect();
+        let sources: Vec<Source> = indexes.iter().map(|index| all[*index].clone()).collect();
+        match compile(&sources, &BTreeMap::new()) {
+            Ok(compilation) => compiled.push(CompiledFile { path: path.clone(), sources, compilation }),
+            Err(found) => {
+                for CompileError { source, line, column, message, .. } in found {
+                    let error = ReadError { file: files[indexes[source]].0.clone(), line, column, message };
+                    let error = with_pasted_hint(error, &sources[source].text);
+                    errors.extend((!errors.contains(&error)).then_some(error));
+                }
+            }
+        }
+    }
+    if errors.is_empty() { Ok(compiled) } else { Err(errors) }
+}
+
+fn file_name(path: &str) -> &str {
+    path.rsplit(['/', '\\']).next().unwrap_or(path)
+}
+
+/// A directory of such a name holds an experiment.
+pub(crate) fn is_java_file(path: &str, is_directory: bool) -> bool {
+    path.ends_with(".java") && !is_directory
+}
+
+/// Checks a command line that has at least one Java file. `others` are its options that only experiments have.
+pub(crate) fn check_arguments(paths: &[String], others: &[&str]) -> Result<(), Message> {
+    match others.first() {
+        Some(&"--time-limit") => return Err(message!("run-java-time-limit")),
+        Some(option) => return Err(message!("run-java-option-for-experiments", option)),
+        None => {}
+    }
+    for (index, path) in paths.iter().enumerate() {
+        if !path.ends_with(".java") {
+            return Err(message!("run-java-other-file", path));
+        } else if paths[..index].contains(path) {
+            return Err(message!("run-java-file-twice", path));
+        }
+    }
+    Ok(())
+}
+
+/// The options of `steplog run` that apply to Java files.
+#[derive(Debug)]
+pub(crate) struct JavaOptions {
+    /// `None` for an existing cluster.
+    pub brokers: Option<usize>,
+    pub topics: Vec<NewTopic>,
+    pub seed: u64,
+    /// When the programs that are still running get Ctrl-C.
+    pub until: Option<Duration>,
+    pub language: Language,
+}
+
+impl JavaOptions {
+    /// With the defaults of the simulator, where nobody can press Ctrl-C.
+    pub fn simulated(
+        brokers: usize,
+        topics: Vec<NewTopic>,
+        seed: Option<u64>,
+        until: Option<Duration>,
+        language: Language,
+    ) -> JavaOptions {
+        let (seed, until) = (seed.unwrap_or(DEFAULT_SEED), until.or(Some(RUN_MAX)));
+        JavaOptions { brokers: Some(brokers), topics, seed, until, language }
+    }
+
+    fn check(&self) -> Result<(), Message> {
+        let of_option = |option: &str, why: Message| Message::verbatim(option).with_detail(&why);
+        if self.brokers.is_some_and(|brokers| !(1..=NODES_MAX).contains(&brokers)) {
+            return Err(of_option("--brokers", message!("run-java-broker-count", max = NODES_MAX)));
+        }
+        let mut names = BTreeSet::new();
+        for NewTopic { name, replication_factor: replicas, .. } in &self.topics {
+            check_new_topic_name(name, &mut names).map_err(|why| of_option("--topic", why))?;
+            if self.brokers.is_some_and(|brokers| usize::try_from(*replicas).is_ok_and(|needed| needed > brokers)) {
+                return Err(of_option("--topic", message!("run-java-too-few-brokers", name, replicas)));
+            }
+        }
+        let total: i64 = self.topics.iter().map(|topic| i64::from(topic.partitions)).sum();
+        if total > PARTITIONS_MAX {
+            return Err(of_option("--topic", message!("file-too-many-partitions", total, max = PARTITIONS_MAX)));
+        }
+        Ok(())
+    }
+
+    /// Every broker is also a controller, as with `steplog cluster`.
+    fn cluster(&self) -> Cluster {
+        let (key, value) = INITIAL_REBALANCE_DELAY;
+        let node = |id| ServerNode {
+            id,
+            roles: vec![Role::Broker, Role::Controller],
+            config: BTreeMap::from_iter([(key.to_owned(), value.to_owned())]),
+        };
+        let nodes = (1..).take(self.brokers.unwrap_or(1)).map(node).collect();
+        Cluster { nodes, features: BTreeMap::new(), rules_off: Vec::new() }
+    }
+}
+
+/// How the command ends, after the programs' own output.
+#[derive(Debug)]
+pub(crate) struct Conclusion {
+    /// Empty, or whole lines.
+    pub stderr: String,
+    pub status: u8,
+}
+
+/// Java programs that start together on one cluster.
+#[derive(Debug)]
+pub(crate) struct JavaRun {
+    experiment: Arc<Experiment>,
+    options: JavaOptions,
+}
+
+impl JavaRun {
+    /// Each file with a `main` or statements is a program. The error names an invalid option, or says that there is none.
+    pub fn new(files: Vec<CompiledFile>, options: JavaOptions) -> Result<JavaRun, Message> {
+        options.check()?;
+        let (mut clients, mut programs) = (Vec::new(), Vec::new());
+        for CompiledFile { path, sources, compilation } in &files {
+            let Some(code) = &compilation.code else { continue };
+            let is_unique = files.iter().filter(|other| file_name(&other.path) == file_name(path)).count() == 1;
+            let name = if is_unique { file_name(path) } else { path };
+            clients.push(Client { name: name.to_owned(), kind: kind_of(code), config: BTreeMap::new() });
+            programs
+                .push(JavaProgram { stop_at: options.until, ..JavaProgram::new(sources.clone()) }.into_program(name));
+        }
+        if programs.is_empty() {
+            let paths = Message::list(files.iter().map(|file| Message::verbatim(&file.path)).collect());
+            return Err(message!("run-java-no-main", paths));
+        }
+        let admin = Client { name: ADMIN.to_owned(), kind: ClientKind::Admin, config: BTreeMap::new() };
+        clients.extend((!options.topics.is_empty()).then_some(admin));
+        let no_text = || Text { en: String::new(), zh: String::new() };
+        let LinkSpec { delay, jitter, bytes_per_second, .. } = LinkSpec::default();
+        let experiment = Arc::new(Experiment {
+            name: "java".to_owned(),
+            title: no_text(),
+            about: no_text(),
+            seed: options.seed,
+            focus: Focus::default(),
+            opening: Opening { at: Duration::ZERO, question: no_text(), asks: Vec::new() },
+            cluster: options.cluster(),
+            topics: options.topics.iter().cloned().map(Topic::created_as).collect(),
+            links: Links { delay, jitter, bytes_per_second },
+            clients,
+            programs,
+            faults: Vec::new(),
+            facts: Vec::new(),
+            places: RunMode::ALL.into(),
+            left_out: Vec::new(),
+        });
+        Ok(JavaRun { experiment, options })
+    }
+
+    /// The programs before their start. `epoch_ms` is the wall clock at [`Instant::ZERO`].
+    pub fn load(&self, epoch_ms: i64) -> Programs {
+        let setup = JavaSetup { seed: self.options.seed, epoch_ms, stops_at_lines: false, is_command: true };
+        Programs::with_java_setup(Arc::clone(&self.experiment), setup)
+    }
+
+    pub fn simulate(&self, print: Print<'_>) -> Result<Conclusion, RunError> {
+        let mut lab = Lab::for_programs(self.load(EPOCH_MS), self.options.seed).map_err(RunError::Config)?;
+        while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
+        loop {
+            lab.take_written().iter().for_each(|(stream, text)| print(*stream, text));
+            if !lab.step_within_limits(Instant(u64::MAX), &mut NoTrace) {
+                return Ok(self.conclude(lab.programs(), RunMode::Run));
+            } else if self.options.until == Some(RUN_MAX) && lab.world().next_ordinal() > DEFAULT_EVENTS_MAX {
+                let (time, millions) = (seconds(lab.elapsed()), DEFAULT_EVENTS_MAX / 1_000_000);
+                let why = message!("run-java-too-many-events", time, millions).text(self.options.language);
+                return Ok(Conclusion { stderr: format!("steplog: {why}\n"), status: 1 });
+            }
+        }
+    }
+
+    /// The exit code is 1 after a limit or something unsupported. Otherwise it is that of the first program that has not
+    /// exited with 0 or been stopped by `until`.
+    pub fn conclude(&self, programs: &Programs, mode: RunMode) -> Conclusion {
+        let exit = |(client, program): (usize, &Client)| match *programs.lifecycle(client).ending? {
+            Ending::Exited { code, is_timed } => Some((program.name.clone(), code, is_timed)),
+            Ending::Killed | Ending::Stopped { .. } => None,
+        };
+        let exits: Vec<_> = self.experiment.clients.iter().enumerate().filter_map(exit).collect();
+        let mut lines = Vec::new();
+        let stopped = exits.iter().filter(|(.., is_timed)| *is_timed);
+        let stopped: Vec<Message> = stopped.map(|(name, ..)| Message::verbatim(name)).collect();
+        if let Some(until) = self.options.until.filter(|_| !stopped.is_empty()) {
+            let (names, time) = (Message::list(stopped), seconds(until));
+            lines.push(match mode {
+                RunMode::Page | RunMode::Run => message!("run-java-stopped-virtual", names, time),
+                RunMode::Real | RunMode::Bootstrap => message!("run-java-stopped", names, time),
+            });
+        }
+        for (name, ..) in exits.iter().filter(|(_, code, _)| code.is_none()) {
+            lines.push(message!("run-java-hooks-unfinished", name, time = seconds(HOOKS_MAX)));
+        }
+        lines.extend_from_slice(programs.failure_messages());
+        let own = exits.iter().filter(|(.., is_timed)| !is_timed).map(|(_, code, _)| code.unwrap_or(1));
+        let exit_code = programs.failure_messages().iter().map(|_| 1).chain(own).find(|code| *code != 0).unwrap_or(0);
+        let stderr: String =
+            lines.iter().map(|line| format!("steplog: {}\n", line.text(self.options.language))).collect();
+        // Like the operating system, it keeps the lowest byte.
+        Conclusion { stderr: escape_controls(&stderr), status: exit_code as u8 }
+    }
+}
+
+/// Without trailing zeros.
+fn seconds(span: Duration) -> String {
+    let exact = format!("{}.{:06}", span.0 / 1_000_000, span.0 % 1_000_000);
+    format!("{} s", exact.trim_end_matches('0').trim_end_matches('.'))
+}

@@ -1,0 +1,136 @@
+//! The output of `steplog list`.
+
+use unicode_width::UnicodeWidthStr;
+
+use super::output::{ExitStatus, Output, escape_controls};
+use super::search::search;
+use super::table;
+use crate::experiment::{Experiment, Knob, Lesson, RunMode};
+use crate::message::{Argument, Language, Message, message};
+use crate::ordered::BTreeMap;
+use crate::spelling::excerpt;
+
+const LINE_WIDTH: usize = 80;
+/// All but a few names fit, and so does the longest title beside them.
+const NAME_WIDTH: usize = 30;
+/// With more, the best match would scroll off the screen.
+const MATCHES_MAX: usize = 12;
+const RELATED_MAX: usize = 3;
+
+/// A lesson with one of its variants.
+pub(crate) type Entry<'a> = (&'a Lesson, &'a Experiment);
+
+/// `exists` says whether there is an experiment at that path. A dot or a slash is not enough: `linger.ms` and
+/// `commit/abort` are words.
+pub(crate) fn is_path(query: &str, exists: bool) -> bool {
+    exists || query.ends_with(".toml") || query.starts_with(['.', '/'])
+}
+
+pub(crate) struct Listing<'a> {
+    /// The built-in experiments.
+    pub lessons: &'a [Lesson],
+    /// The text of `book/search.toml`.
+    pub words_file: &'a str,
+    pub language: Language,
+}
+
+impl<'a> Listing<'a> {
+    /// The lessons that match, best first, or all for an empty query.
+    pub fn find(&self, query: &str) -> Result<Vec<Entry<'a>>, Message> {
+        let found = match query {
+            "" => self.lessons.iter().collect(),
+            _ => search(self.lessons, query, self.words_file),
+        };
+        if found.is_empty() {
+            let names = self.lessons.iter().map(|lesson| lesson.name.as_str());
+            let message = message!("list-no-match", query = excerpt(query)).suggesting(query, names);
+            return Err(message.with_detail(&message!("list-try-other-words")));
+        }
+        found.into_iter().map(default_entry).collect()
+    }
+
+    /// In a pipe, the whole list has one line for each experiment, however long.
+    pub fn matches(&self, query: &str, is_terminal: bool) -> Output {
+        let entries = match self.find(query) {
+            Ok(entries) => entries,
+            Err(error) => return Output::error(ExitStatus::Invalid, &error.text(self.language)),
+        };
+        if query.is_empty() && !is_terminal {
+            return self.output(&self.table(&entries), None);
+        }
+        let shown = if query.is_empty() { entries.len() } else { MATCHES_MAX };
+        let text: String = entries.iter().take(shown).map(|entry| self.paragraph(*entry)).collect();
+        let more = (entries.len() > shown).then(|| message!("list-best-matches", shown, count = entries.len()));
+        let note = Message::joined(more.into_iter().chain([message!("list-next-step")]).collect(), "\n");
+        self.output(&text, Some(note))
+    }
+
+    /// A name such as `rebalance` may have been meant as a word, so a note names its best matches.
+    pub fn one(&self, entry: Entry<'_>) -> Output {
+        let name = &entry.0.name;
+        let others = search(self.lessons, name, self.words_file).into_iter().filter(|other| other.name != *name);
+        let names: Vec<_> = others.take(RELATED_MAX).map(|other| Message::verbatim(&other.name)).collect();
+        let note = (!names.is_empty()).then(|| message!("list-see-also", names = Message::list(names)));
+        self.output(&self.table(&[entry]), note)
+    }
+
+    fn output(&self, text: &str, note: Option<Message>) -> Output {
+        let stderr = note.map(|note| format!("\n{}\n", note.text(self.language))).unwrap_or_default();
+        Output { stdout: escape_controls(text), stderr, status: ExitStatus::Success }
+    }
+
+    fn table(&self, entries: &[Entry<'_>]) -> String {
+        let headings = [
+            message!("list-name"),
+            message!("list-title"),
+            message!("list-run-modes"),
+            message!("list-narrated"),
+            message!("list-knobs"),
+        ]
+        .map(|heading| heading.text(self.language));
+        let mut table = table::new(&headings.each_ref().map(String::as_str));
+        for (lesson, experiment) in entries {
+            let narrated = if lesson.is_narrated() { message!("list-yes") } else { message!("list-no") };
+            table.add_row([
+                experiment.name.clone(),
+                self.title(experiment).to_string(),
+                run_modes(experiment).join(", "),
+                narrated.text(self.language),
+                lesson.knobs.iter().map(knob_text).collect::<Vec<_>>().join(" "),
+            ]);
+        }
+        table::text(&table)
+    }
+
+    /// The name and the title. Below the title, whether it is narrated, and its knobs.
+    fn paragraph(&self, (lesson, experiment): Entry<'_>) -> String {
+        let narrated = lesson.is_narrated().then(|| format!("[{}]", message!("list-narrated").text(self.language)));
+        let mut lines = vec![format!("{:NAME_WIDTH$}  {}", experiment.name, self.title(experiment))];
+        for detail in narrated.into_iter().chain(lesson.knobs.iter().map(knob_text)) {
+            let detail = format!("  {detail}");
+            match lines.as_mut_slice() {
+                [_, .., last] if last.width() + detail.width() <= LINE_WIDTH => last.push_str(&detail),
+                _ => lines.push(" ".repeat(NAME_WIDTH.min(LINE_WIDTH.saturating_sub(detail.width()))) + &detail),
+            }
+        }
+        lines.join("\n") + "\n"
+    }
+
+    fn title<'e>(&self, experiment: &'e Experiment) -> &'e str {
+        self.language.of(&experiment.title)
+    }
+}
+
+pub(crate) fn default_entry(lesson: &Lesson) -> Result<Entry<'_>, Message> {
+    Ok((lesson, &lesson.variant(&BTreeMap::new()).map_err(|error| error.to_message())?.experiment))
+}
+
+pub(crate) fn run_modes(experiment: &Experiment) -> Vec<&'static str> {
+    experiment.places.iter().copied().map(RunMode::name).collect()
+}
+
+/// `acks=1|0|all`, with the default first.
+fn knob_text(knob: &Knob) -> String {
+    let others = knob.values.iter().filter(|known| known.value != knob.default);
+    others.fold(format!("{}={}", knob.name, knob.default), |text, known| text + "|" + &known.value)
+}

@@ -1,0 +1,125 @@
+//! What `steplog run` prints: a report as text for people, or as JSON for scripts.
+
+mod conclusion;
+mod findings;
+mod json;
+mod text;
+
+use std::sync::Arc;
+
+use self::conclusion::Conclusion;
+use self::findings::{Ending, Run};
+use super::output::{ExitStatus, Output, escape_controls};
+use crate::experiment::{Experiment, Report, RunMode, Variant};
+use crate::history::unplayable::RunError;
+use crate::lab::Lab;
+use crate::message::{Argument, Language, Message, message};
+use crate::node::Duration;
+use crate::runner::Unfinished;
+use crate::script::Measures;
+use crate::sim::NoTrace;
+
+/// The options of `steplog run` that apply in every run mode.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct RunOptions {
+    /// Replaces the experiment's own.
+    pub seed: Option<u64>,
+    /// Stops the run without failing it. It replaces `time_limit`.
+    pub until: Option<Duration>,
+    pub time_limit: Duration,
+    /// Long values and lists are not shortened.
+    pub full: bool,
+    pub json: bool,
+    /// Of the warnings and errors on stderr.
+    pub language: Language,
+}
+
+impl RunOptions {
+    /// The cluster time at which the run stops.
+    pub fn limit(&self) -> Duration {
+        self.until.unwrap_or(self.time_limit)
+    }
+
+    fn ending(&self, ended: bool) -> Ending {
+        match (ended, self.until) {
+            (true, _) => Ending::Ended,
+            (false, Some(_)) => Ending::Stopped,
+            (false, None) => Ending::TimedOut(self.time_limit),
+        }
+    }
+}
+
+/// What a run has produced, in any run mode.
+pub(crate) struct RunResults<'a> {
+    pub report: Report,
+    pub measures: &'a Measures,
+    /// Parallel to the failures of `measures`.
+    pub failure_messages: &'a [Message],
+    /// Every program finished or failed.
+    pub ended: bool,
+    pub unfinished: &'a [Unfinished],
+    /// Lines for stderr.
+    pub remarks: &'a [String],
+}
+
+/// The error, if the experiment does not support this run mode.
+pub(crate) fn unsupported(experiment: &Experiment, mode: RunMode, language: Language) -> Option<Output> {
+    let reason = language.of(&experiment.left_out.iter().find(|left| left.place == mode)?.reason);
+    let error = message!("report-unsupported-mode", name = experiment.name, mode = mode.name(), reason);
+    Some(Output::error(ExitStatus::Unsupported, &error.text(language)))
+}
+
+/// The cluster at t = 0, without a trace. `seed` replaces the experiment's own.
+pub(crate) fn warmed_up(experiment: &Experiment, seed: Option<u64>) -> Result<Lab, RunError> {
+    let mut lab = Lab::create(Arc::new(experiment.clone()), seed).map_err(RunError::Config)?;
+    while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
+    Ok(lab)
+}
+
+/// Runs the variant in the simulator, with the same trace as in the page.
+pub(crate) fn simulate(variant: &Variant, options: &RunOptions) -> Output {
+    if let Some(error) = unsupported(&variant.experiment, RunMode::Run, options.language) {
+        return error;
+    }
+    let mut lab = match warmed_up(&variant.experiment, options.seed) {
+        Ok(lab) => lab,
+        Err(error) => {
+            let status = if matches!(error, RunError::Config(_)) { ExitStatus::Invalid } else { ExitStatus::Failed };
+            return Output::error(status, &error.to_message().text(options.language));
+        }
+    };
+    lab.run(Some(options.limit()), &mut NoTrace);
+    let programs = lab.programs();
+    let (ended, unfinished) = (programs.ended(), programs.unfinished());
+    let report = lab.report(RunMode::Run, ended);
+    let (measures, failure_messages) = (programs.measures(), programs.failure_messages());
+    let results = RunResults { report, measures, failure_messages, ended, unfinished: &unfinished, remarks: &[] };
+    render(variant, options, results)
+}
+
+/// The report on stdout, and remarks, warnings and errors on stderr.
+pub(crate) fn render(variant: &Variant, options: &RunOptions, results: RunResults<'_>) -> Output {
+    let RunResults { report, measures, failure_messages, ended, unfinished, remarks } = results;
+    let run = Run::new(variant, report, measures, failure_messages, options.ending(ended), unfinished);
+    let stdout = match options.json {
+        true => json::json(&run),
+        false => {
+            let conclusion = match run.report.place {
+                _ if !ended => Conclusion::default(),
+                RunMode::Page | RunMode::Run => Conclusion::simulated(variant, options.seed),
+                RunMode::Real | RunMode::Bootstrap => Conclusion::measured(variant, measures),
+            };
+            escape_controls(&text::text(&run, &conclusion, options.full))
+        }
+    };
+    let line = |message: &Message| format!("steplog: {}", message.text(options.language));
+    let warnings = run.warnings.iter().map(|warning| line(&message!("report-warning", warning))).collect();
+    let sections = [remarks.to_vec(), warnings, run.errors.iter().map(line).collect()];
+    let stderr = escape_controls(&sections.map(|lines| text::lines(lines, options.full, options.language)).concat());
+    Output { stdout, stderr, status: if run.report.ok { ExitStatus::Success } else { ExitStatus::Failed } }
+}
+
+/// Sixteen hexadecimal digits: JSON's numbers are too small.
+fn trace_hash(report: &Report) -> String {
+    format!("{:016x}", report.trace_hash)
+}

@@ -1,0 +1,229 @@
+//! The report for a terminal. Unless it is `full`, every part has a bounded length.
+
+use super::findings::{Ending, Run, seconds};
+use super::{Conclusion, trace_hash};
+use crate::commands::file_text::file_text;
+use crate::commands::output::escape_controls;
+use crate::commands::table;
+use crate::experiment::{Expected, Experiment, Fact, FactKind, Judged, RunMode};
+use crate::message::{Language, message};
+use crate::ordered::BTreeMap;
+use crate::script::Measures;
+use crate::script::expression::{Expr, Value};
+
+/// A longer value continues in the next line of its cell.
+const CELL_WIDTH: u16 = 48;
+
+const LINES_MAX: usize = 20;
+const ITEMS_MAX: usize = 12;
+const CHARACTERS_MAX: usize = 200;
+
+/// The facts, the programs' output and exceptions, the batches that facts refer to, a lesson's conclusion, and a summary.
+pub fn text(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
+    let Run { variant, report, measures, .. } = run;
+    let experiment = &variant.experiment;
+    let mut text = match experiment.title.en == report.experiment {
+        true => format!("{}\n", report.experiment),
+        false => format!("{}: {}\n", report.experiment, experiment.title.en),
+    };
+    if !variant.choices.is_empty() {
+        let choices: Vec<String> = variant.choices.iter().map(|(name, value)| format!("{name}={value}")).collect();
+        text += &format!("knobs {}\n", choices.join(", "));
+    }
+    let mode = match report.place {
+        RunMode::Page | RunMode::Run => "simulator",
+        RunMode::Real => "real processes",
+        RunMode::Bootstrap => "existing cluster",
+    };
+    text += &format!("{mode}, seed {}, {} of cluster time\n", report.seed, seconds(report.elapsed));
+    if !report.facts.is_empty() {
+        text += &format!("\n{}", facts(run, full));
+    }
+    let drained = measures.drained.iter().flat_map(|drained| &drained.batches);
+    let batches = drained.filter(|batch| has_batch_fact(experiment, &batch.partition.topic));
+    let described = experiment.facts.iter().filter(|fact| fact.text.en != fact.name);
+    let difference = |(fact, judged): (&Fact, &Judged)| {
+        first_difference(judged).or_else(|| failed_comparison(&fact.is, judged, measures, full))
+    };
+    // A playground or a challenge has neither facts nor narration. `about` describes the run with the default knobs.
+    let has_only_about = report.facts.is_empty() && variant.presentation.steps.is_empty() && variant.choices.is_empty();
+    let about = experiment.about.en.lines().filter(|_| has_only_about);
+    let sections = [
+        (
+            "fact descriptions",
+            described.map(|fact| printable(&format!("{}: {}", fact.name, fact.text.en), full)).collect(),
+        ),
+        ("differences", experiment.facts.iter().zip(&report.facts).filter_map(difference).collect()),
+        ("program output", measures.printed.iter().map(|line| printable(line, full)).collect()),
+        ("failed sends", exceptions(measures, full)),
+        ("fetched batches", file_text(batches.map(|batch| batch.bytes.as_ref())).lines().map(str::to_string).collect()),
+        ("counters", conclusion.counters.iter().map(|line| printable(line, full)).collect()),
+        (
+            "last step",
+            conclusion.last_step.iter().flat_map(|text| text.lines()).map(|line| printable(line, true)).collect(),
+        ),
+        ("about", about.map(|line| printable(line, true)).collect()),
+    ];
+    for (heading, section) in sections {
+        let section: Vec<String> = section;
+        if !section.is_empty() {
+            text += &format!(
+                "\n{heading}\n{}",
+                lines(section, full, Language::English).lines().map(|line| format!("  {line}\n")).collect::<String>()
+            );
+        }
+    }
+    text + &summary(run)
+}
+
+/// The lines, each with a line break; of many, only the first and the last.
+pub fn lines(mut lines: Vec<String>, full: bool, language: Language) -> String {
+    if !full && lines.len() > LINES_MAX + 1 {
+        let hidden = LINES_MAX - 2..lines.len() - 2;
+        let note = message!("report-more-lines", count = hidden.len()).text(language);
+        lines.splice(hidden, [note]);
+    }
+    lines.iter().map(|line| format!("{line}\n")).collect()
+}
+
+fn facts(run: &Run<'_>, full: bool) -> String {
+    let facts = &run.report.facts;
+    let columns = if facts.iter().any(|fact| fact.book.is_some()) { 6 } else { 5 };
+    let mut table = table::new(&["fact", "kind", "value", "expected", "holds", "published"][..columns]);
+    table::wrap(&mut table, 2..=5, CELL_WIDTH);
+    let mut is_shortened = false;
+    let mut show = |value: &Value| {
+        let shown = literal(value, full);
+        is_shortened |= shown != literal(value, true);
+        shown
+    };
+    for (fact, written) in facts.iter().zip(&run.variant.experiment.facts) {
+        let is_in_ms = fact.kind == FactKind::Timing && written.is.is_time();
+        let unit = if is_in_ms { " ms" } else { "" };
+        // The expected value and the published figure of such a fact belong to other knob values.
+        let applies = !run.variant.unjudged.contains(&fact.name);
+        let holds = match fact.holds {
+            _ if !applies => "not judged",
+            Some(true) => "yes",
+            Some(false) => "NO",
+            None => "",
+        };
+        let row = [
+            printable(&fact.name, full),
+            fact.kind.name().to_string(),
+            fact.value.as_ref().map_or_else(|| "–".to_string(), |value| show(value) + unit),
+            match &fact.expected {
+                _ if !applies => String::new(),
+                Expected::Value(value) => show(value) + unit,
+                any @ Expected::Range { min: None, max: None } => any.to_string(),
+                range => format!("{range}{unit}"),
+            },
+            holds.to_string(),
+            fact.book.as_ref().filter(|_| applies).map_or_else(String::new, &mut show),
+        ];
+        table.add_row(&row[..columns]);
+    }
+    table::text(&table) + if is_shortened { " (--full shows the shortened values)\n" } else { "" }
+}
+
+/// A value as it is written in an experiment file.
+fn literal(value: &Value, full: bool) -> String {
+    let quoted = |text: &String| format!("\"{}\"", printable(&text.replace('\\', "\\\\").replace('"', "\\\""), full));
+    match value {
+        Value::Int(_) | Value::Bool(_) => value.to_string(),
+        Value::Text(text) => quoted(text),
+        Value::List(numbers) => list(numbers, i64::to_string, full),
+        Value::Texts(texts) => list(texts, quoted, full),
+    }
+}
+
+fn list<T>(items: &[T], show: impl Fn(&T) -> String, full: bool) -> String {
+    let join = |items: &[T]| items.iter().map(&show).collect::<Vec<_>>().join(", ");
+    match items.len() {
+        count if full || count <= ITEMS_MAX => format!("[{}]", join(items)),
+        count => format!("[{}, …, {}] ({count} items)", join(&items[..3]), join(&items[count - 2..])),
+    }
+}
+
+/// One line, of bounded length unless it is `full`.
+fn printable(text: &str, full: bool) -> String {
+    let mut characters = text.chars();
+    let line: String = characters.by_ref().take(if full { usize::MAX } else { CHARACTERS_MAX }).collect();
+    escape_controls(&line).replace('\n', "\\n") + if characters.next().is_some() { "…" } else { "" }
+}
+
+/// Where a list that does not hold first differs from the expected one: the table may have elided that item.
+fn first_difference(fact: &Judged) -> Option<String> {
+    let items = |value: &Value| match value {
+        Value::List(numbers) => Some(numbers.iter().copied().map(Value::Int).collect::<Vec<_>>()),
+        Value::Texts(texts) => Some(texts.iter().cloned().map(Value::Text).collect()),
+        _ => None,
+    };
+    let (Some(false), Expected::Value(expected)) = (fact.holds, &fact.expected) else { return None };
+    let (found, expected) = (items(fact.value.as_ref()?)?, items(expected)?);
+    let index = (0..found.len().max(expected.len())).find(|index| found.get(*index) != expected.get(*index))?;
+    let item = |items: &[Value]| items.get(index).map_or_else(|| "nothing".to_string(), |item| literal(item, false));
+    Some(format!("{}: at index {index}, found {}, expected {}", fact.name, item(&found), item(&expected)))
+}
+
+/// The values that a condition compares, in its first part that is false.
+fn failed_comparison(condition: &Expr, fact: &Judged, measures: &Measures, full: bool) -> Option<String> {
+    let (Some(false), Some(Value::Bool(false))) = (fact.holds, &fact.value) else { return None };
+    let parts = condition.conjuncts();
+    let (index, failed) = parts.iter().enumerate().find(|(_, part)| !part.holds(measures))?;
+    let Expr::Binary(_, left, right) = failed else { return None };
+    let part = if parts.len() > 1 { format!("in part {}, ", index + 1) } else { String::new() };
+    let (left, right) = (literal(&left.value(measures)?, full), literal(&right.value(measures)?, full));
+    Some(format!("{}: {part}left is {left}, right is {right}", printable(&fact.name, full)))
+}
+
+/// Whether a fact reads this topic's batches.
+fn has_batch_fact(experiment: &Experiment, topic: &str) -> bool {
+    let names = |of: &Option<String>| of.as_deref().is_none_or(|named| named == topic);
+    experiment.facts.iter().any(|fact| matches!(&fact.is, Expr::Batch(_, of) if names(of)))
+}
+
+/// Each distinct exception with the ids of its sends, in the order of the first of them.
+fn exceptions(measures: &Measures, full: bool) -> Vec<String> {
+    let mut found: Vec<(String, Vec<i64>)> = Vec::new();
+    let mut indexes: BTreeMap<String, usize> = BTreeMap::new();
+    for id in (0..).take(measures.sends.len()) {
+        let Some(exception) = measures.exception_of(id) else { continue };
+        let index = *indexes.entry(exception.clone()).or_insert(found.len());
+        match found.get_mut(index) {
+            Some((_, ids)) => ids.push(id),
+            None => found.push((exception, vec![id])),
+        }
+    }
+    let line = |(exception, ids): &(String, Vec<i64>)| {
+        format!("{}: {}", list(ids, i64::to_string, full), printable(exception, full))
+    };
+    found.iter().map(line).collect()
+}
+
+fn summary(run: &Run<'_>) -> String {
+    let Run { variant, report, measures, .. } = run;
+    let checked = report.facts.iter().filter(|fact| fact.holds.is_some()).count();
+    let held = report.facts.iter().filter(|fact| fact.holds == Some(true)).count();
+    let structural = report.facts.iter().filter(|fact| fact.kind == FactKind::Structural);
+    let skipped = structural.filter(|fact| variant.unjudged.contains(&fact.name)).count();
+    let facts = match (run.ending, checked, skipped) {
+        (Ending::TimedOut(_), ..) => "FAILED: cut off at the time limit, so no fact was checked".to_string(),
+        (Ending::Stopped, ..) => "stopped by --until, so no fact was checked".to_string(),
+        _ if report.facts.is_empty() => "this experiment has no facts to check".to_string(),
+        (_, 0, 0) => "this experiment has only timing facts, which are not checked".to_string(),
+        (_, 0, _) => "no structural fact is declared for these knob values".to_string(),
+        (_, _, 0) => format!("{held} of {checked} structural facts hold"),
+        _ => format!("{held} of {checked} structural facts hold, {skipped} not judged for these knob values"),
+    };
+    let mut parts = Vec::from_iter((!measures.failures.is_empty()).then(|| "FAILED: a program failed".to_string()));
+    parts.push(facts);
+    let faults = variant.experiment.faults.len();
+    if run.ending == Ending::Ended && measures.fault_at.len() < faults {
+        parts.push(format!("{} of {faults} faults never began", faults - measures.fault_at.len()));
+    }
+    if report.trace_hash != 0 {
+        parts.push(format!("trace {}", trace_hash(report)));
+    }
+    format!("\n{}\n", parts.join("; "))
+}

@@ -1,0 +1,69 @@
+//! A run's checks with each violation as a kind and two numbers, and each failure as English text.
+
+use serde::Serialize;
+
+use crate::history::story::numbers::{Numbers, UNUSED, named, optional};
+use crate::session::{self as typed, FactView, Session, SessionError, ViolationEvent};
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Checks {
+    pub facts: Vec<FactView>,
+    /// In the events computed so far; likewise `failures`.
+    pub violations: Vec<Violation>,
+    /// The programs that could not continue, or did not finish in time.
+    pub failures: Vec<String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Violation {
+    pub event: u64,
+    pub us: i64,
+    pub kind: ViolationKind,
+    pub partition: String,
+    /// See [`ViolationKind`]; likewise `b` and `node`. −1 if unused.
+    pub a: i64,
+    pub b: i64,
+    quantities: Numbers,
+    pub node: i32,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum ViolationKind {
+    /// a: the first offset, b: the number of records, node: the leader that lacks them.
+    AcknowledgedLost,
+    /// a: an offset below the high watermark, node: the replica that differs.
+    LogsDiffer,
+    /// a: the leader epoch, node: the second leader.
+    TwoLeaders,
+}
+
+fn released(typed::Violation { event, us, partition, what, node }: typed::Violation) -> Violation {
+    let (kind, numbers) = match what {
+        ViolationEvent::AcknowledgedLost { offset, records } => {
+            (ViolationKind::AcknowledgedLost, [optional("offset", offset), named("records", records)])
+        }
+        ViolationEvent::LogsDiffer { offset } => (ViolationKind::LogsDiffer, [optional("offset", offset), UNUSED]),
+        ViolationEvent::TwoLeaders { leader_epoch } => {
+            (ViolationKind::TwoLeaders, [named("leaderEpoch", leader_epoch), UNUSED])
+        }
+    };
+    let quantities = Numbers(numbers);
+    Violation { event, us, kind, partition, a: quantities.a(), b: quantities.b(), quantities, node }
+}
+
+impl Session {
+    pub fn checks(&self) -> Result<Checks, SessionError> {
+        let typed::Checks { facts, violations, failures } = self.check_results()?;
+        Ok(Checks {
+            facts,
+            violations: violations.into_iter().map(released).collect(),
+            failures: failures.iter().map(ToString::to_string).collect(),
+        })
+    }
+}

@@ -1,0 +1,108 @@
+//! The sequence view with each mark as a kind, two numbers and a text.
+
+use serde::Serialize;
+
+use crate::history::kinds::MarkKind;
+use crate::history::story::numbers::Numbers;
+use crate::history::story::{Mark, MarkEvent, Story};
+use crate::session::{Session, SessionError};
+use crate::sim::Verb;
+use crate::view::sequence::{self as typed, FrameView};
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct SequenceView {
+    pub us: i64,
+    /// The last event that has happened.
+    pub event: u64,
+    /// By the instant of sending.
+    pub frames: Vec<FrameView>,
+    pub marks: Vec<MarkView>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct MarkView {
+    pub event: u64,
+    pub us: i64,
+    pub lane: usize,
+    pub kind: MarkKind,
+    /// See [`MarkKind`]; likewise `b`. −1 if unused.
+    pub a: i64,
+    pub b: i64,
+    quantities: Numbers,
+    /// For a fault.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    verb: Option<Verb>,
+    /// The mark's text, or the name of its error code.
+    pub detail: String,
+    /// The record's value, for a mark about one record.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub record: Option<String>,
+    /// `orders-0`, for a mark about a log.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub partition: Option<String>,
+    /// The name of a real client's card. Several cards can share a lane.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    client: Option<String>,
+    /// Whether it is about the state or the members of a share group.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    in_share_group: bool,
+    pub background: bool,
+}
+
+impl Story {
+    /// The text that a mark refers to, if it has one.
+    pub(super) fn text_of(&self, mark: &Mark) -> Option<&str> {
+        match mark.kind {
+            MarkKind::Configured => self.string(mark.a),
+            kind if kind == MarkKind::Failed || kind as u8 >= MarkKind::GroupState as u8 => self.string(mark.b),
+            _ => None,
+        }
+    }
+}
+
+fn released(story: &Story, view: typed::MarkView) -> MarkView {
+    let typed::MarkView { index, event, us, lane, kind, what, record, partition, client, background, .. } = view;
+    let mark = &story.marks[index];
+    let (verb, error) = match &what {
+        MarkEvent::BatchRetried { error, .. } | MarkEvent::Refused { error } => (None, Some(*error)),
+        MarkEvent::Fault { fault, .. } => (Some(fault.verb), fault.error),
+        _ => (None, None),
+    };
+    let detail = error.map(|error| error.name()).or_else(|| story.text_of(mark)).unwrap_or_default().to_owned();
+    let (a, b, quantities, in_share_group) = (mark.a, mark.b, what.numbers(None), view.in_share_group);
+    MarkView {
+        event,
+        us,
+        lane,
+        kind,
+        a,
+        b,
+        quantities,
+        verb,
+        detail,
+        record,
+        partition,
+        client,
+        in_share_group,
+        background,
+    }
+}
+
+impl Session {
+    /// The frames and marks between `from_us` and the position. With `fold`, without background traffic.
+    pub fn sequence(&self, from_us: i64, fold: bool) -> Result<SequenceView, SessionError> {
+        let typed::SequenceView { us, event, frames, marks } = self.sequence_in(None, from_us, fold)?;
+        let story = self.run()?.story();
+        Ok(SequenceView { us, event, frames, marks: marks.into_iter().map(|mark| released(story, mark)).collect() })
+    }
+
+    /// The marks of the last event since t = 0 that has any, without background ones.
+    pub fn latest_marks(&self) -> Result<Vec<MarkView>, SessionError> {
+        let run = self.run()?;
+        Ok(typed::latest_marks(run).into_iter().map(|mark| released(run.story(), mark)).collect())
+    }
+}

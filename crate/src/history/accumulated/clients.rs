@@ -1,0 +1,392 @@
+//! What each client has called, received and processed.
+
+use std::ops::Range;
+
+use bytes::Bytes;
+
+use super::meter::TopicMeters;
+use super::offset_set::OffsetSet;
+use super::partitions::is_user_topic;
+use super::sends::ProducerBatch;
+use super::{History, PartitionHistory, Send, SendState, Sender, kept};
+use crate::history::recording::{Processing, Recording};
+use crate::lab::Lab;
+use crate::node::{
+    CallId, Command, ConsumerRecord, EffectKind, Input, Instant, Note, RawResponse, RebalanceEvent, Reply,
+    TopicPartition,
+};
+use crate::ordered::BTreeMap;
+use crate::runner::ProcessedRecord;
+use crate::script::program::Program;
+use crate::sim::{Event, EventKind, WriteId};
+use crate::wire::ErrorCode;
+
+/// How many of a client's newest received records a summarized history keeps; likewise of the processed ones.
+const RECENT_RECORDS: usize = 64;
+
+/// How many older records it keeps because they have not been processed.
+const UNPROCESSED_MAX: usize = 2_000;
+
+/// How many ranges of missed offsets a client keeps.
+const MISSED_MAX: usize = 64;
+
+pub(super) type ProcessedOffsets = BTreeMap<TopicPartition, OffsetSet>;
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct ClientHistory {
+    /// It has made a call since t = 0.
+    pub is_active: bool,
+    pub is_closed: bool,
+    pub restarts: u32,
+    /// How many times a real client has retried a record.
+    pub retries: usize,
+    /// The program line that crashed it.
+    pub crash_line: Option<u32>,
+    /// The class of the last exception or the name of the last retried error, until the next success.
+    pub error: Option<&'static str>,
+    /// The partitions of the last `assign()`.
+    pub assigned: Vec<TopicPartition>,
+    /// The partitions that its rebalance listener has seen revoked or lost, and that have not been reassigned to it.
+    pub revoked: Vec<TopicPartition>,
+    /// Its member id since the last restart.
+    pub member_id: Option<String>,
+    pub positions: BTreeMap<TopicPartition, i64>,
+    pub records: ClientRecords,
+    client_id: String,
+    acks_all: bool,
+    closing: Option<CallId>,
+    /// Send ids by call.
+    pub(super) sends: BTreeMap<CallId, usize>,
+    pub(super) batches: BTreeMap<u64, ProducerBatch>,
+}
+
+/// A client's records, across restarts.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct ClientRecords {
+    pub received: Vec<Received>,
+    pub processed: Vec<Processed>,
+    /// Older than `received`, and perhaps skipped.
+    pub unprocessed: Vec<Received>,
+    /// By topic: those that are only counted.
+    pub older: BTreeMap<String, OlderRecords>,
+    /// The newest of the ranges that were deleted before it had read them.
+    pub missed: Vec<Missed>,
+    /// A producer's sent records, or a consumer's received ones.
+    pub meters: TopicMeters,
+    /// By leader epoch.
+    received_offsets: BTreeMap<i32, ProcessedOffsets>,
+    processed_offsets: ProcessedOffsets,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct Missed {
+    pub partition: TopicPartition,
+    pub offsets: Range<i64>,
+    /// The event in which the consumer's position moved past them.
+    pub event: u64,
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct OlderRecords {
+    pub acknowledged: usize,
+    /// Including the abandoned sends.
+    pub failed: usize,
+    pub received: usize,
+    /// Including the repeated ones.
+    pub processed: usize,
+    pub repeated: usize,
+}
+
+/// A record that a poll returned.
+#[derive(Debug, Clone)]
+pub(crate) struct Received {
+    pub partition: TopicPartition,
+    pub offset: i64,
+    pub leader_epoch: i32,
+    pub key: Option<Bytes>,
+    pub value: Option<Bytes>,
+    /// How often the client had restarted by then.
+    pub restarts: u32,
+    /// An earlier poll of this client returned it too.
+    pub is_repeated: bool,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct Processed {
+    pub record: ProcessedRecord,
+    /// `None` for a row that the program has selected from its database.
+    pub leader_epoch: Option<i32>,
+    /// This consumer or another member of its group had processed the same offset before.
+    pub is_repeated: bool,
+}
+
+/// `acks` as `0`, `1` or `all`.
+pub(crate) fn acks(config: &BTreeMap<String, String>) -> &str {
+    config.get("acks").map(|acks| acks.trim()).filter(|acks| matches!(*acks, "0" | "1")).unwrap_or("all")
+}
+
+/// Whether a client's program processes records.
+pub(crate) fn handles_records(lab: &Lab, client: usize) -> bool {
+    let program = lab.experiment().clients.get(client).and_then(|client| lab.experiment().program_of(&client.name));
+    program.is_some_and(Program::handles_records) || lab.programs().handles_records(client)
+}
+
+impl Received {
+    pub fn new(record: &ConsumerRecord) -> Received {
+        Received {
+            partition: record.partition.clone(),
+            offset: record.offset,
+            leader_epoch: record.leader_epoch,
+            key: kept(&record.key),
+            value: kept(&record.value),
+            restarts: 0,
+            is_repeated: false,
+        }
+    }
+}
+
+impl ClientRecords {
+    pub fn last_received(&self, partition: &TopicPartition, among: &Range<i64>) -> Option<i64> {
+        self.received_offsets.values().filter_map(|offsets| offsets.get(partition)?.last(among.clone())).max()
+    }
+
+    /// Replaces all but the newest received records with counts, and returns them.
+    fn take_older_received(&mut self) -> Vec<Received> {
+        let older: Vec<_> = self.received.drain(..self.received.len().saturating_sub(RECENT_RECORDS)).collect();
+        older.iter().for_each(|record| self.older.entry(record.partition.topic.clone()).or_default().received += 1);
+        older
+    }
+}
+
+impl ClientHistory {
+    pub(super) fn add_older_send(&mut self, send: &Send) {
+        let older = self.records.older.entry(send.topic.clone()).or_default();
+        match send.state {
+            SendState::Acknowledged => older.acknowledged += 1,
+            _ => older.failed += 1,
+        }
+    }
+
+    /// The topic's offsets start again.
+    pub(super) fn forget_offsets(&mut self, topic: &str) {
+        let ClientRecords { received_offsets, processed_offsets, missed, .. } = &mut self.records;
+        missed.retain(|missed| missed.partition.topic != topic);
+        for offsets in received_offsets.values_mut().chain([processed_offsets]) {
+            offsets.retain(|partition, _| partition.topic != topic);
+        }
+    }
+
+    pub(super) fn receive(&mut self, record: &ConsumerRecord) {
+        let ConsumerRecord { partition, offset, leader_epoch, .. } = record;
+        self.error = None;
+        // The fetch may have moved it further, past markers or compacted offsets.
+        let position = self.positions.entry(partition.clone()).or_default();
+        *position = offset.saturating_add(1).max(*position);
+        let offsets = self.records.received_offsets.entry(*leader_epoch).or_default();
+        self.records.received.push(Received {
+            is_repeated: !offsets.entry(partition.clone()).or_default().insert(*offset),
+            restarts: self.restarts,
+            ..Received::new(record)
+        });
+    }
+}
+
+impl History {
+    /// Whether a client or a member of its group has processed an offset.
+    pub fn is_processed(&self, client: usize, group: Option<&str>, record: &Received) -> bool {
+        let own = self.clients.get(client).map(|client| &client.records.processed_offsets);
+        let mut sets = own.into_iter().chain(group.and_then(|group| self.group_processed.get(group)));
+        sets.any(|offsets| offsets.get(&record.partition).is_some_and(|offsets| offsets.contains(record.offset)))
+    }
+
+    /// Adds the clients up to this one.
+    pub(super) fn add_clients(&mut self, lab: &Lab, last: usize) {
+        for client in lab.experiment().clients.iter().take(last + 1).skip(self.clients.len()) {
+            self.clients.push(ClientHistory { client_id: client.name.clone(), ..ClientHistory::default() });
+            self.configure(self.clients.len() - 1, &client.config);
+        }
+    }
+
+    pub(super) fn configure(&mut self, client: usize, config: &BTreeMap<String, String>) {
+        let Some(client) = self.clients.get_mut(client) else { return };
+        client.acks_all = acks(config) == "all";
+        config.get("client.id").into_iter().for_each(|id| client.client_id.clone_from(id));
+    }
+
+    pub(super) fn restart(&mut self, client: usize) {
+        let Some(client) = self.clients.get_mut(client) else { return };
+        let ClientHistory { restarts, records, client_id, acks_all, sends, .. } = std::mem::take(client);
+        for id in sends.into_values() {
+            self.sends.set_pending_state(&[id], SendState::Abandoned);
+        }
+        let restarts = restarts + 1;
+        *client = ClientHistory { is_active: true, restarts, records, client_id, acks_all, ..Default::default() };
+    }
+
+    pub(super) fn client_event(&mut self, client: usize, event: &Event, recording: &Recording) {
+        let ordinal = event.id.ordinal;
+        if let EventKind::Handled { input: Input::Command(call, command), .. } = &event.what
+            && ordinal >= self.first_event
+        {
+            self.command(client, *call, command, event.at, !recording.has_direct_control(ordinal));
+        }
+        for (index, effect) in (0..).zip(event.effects()) {
+            match &effect.kind {
+                // A request's bytes are the effect after its note.
+                EffectKind::Note(note) => self.client_note(client, note, WriteId { ordinal, effect: index + 1 }),
+                EffectKind::Reply(call, reply) => self.reply(client, *call, reply, event.at),
+                _ => {}
+            }
+        }
+    }
+
+    fn command(&mut self, index: usize, call: CallId, command: &Command, at: Instant, is_scripted: bool) {
+        let Some(client) = self.clients.get_mut(index) else { return };
+        client.is_active = true;
+        match command {
+            Command::Send(record) => {
+                let id = self.sends.add(
+                    Some(Sender::Client(index)),
+                    record,
+                    client.acks_all,
+                    is_scripted && !self.is_summarized,
+                );
+                client.sends.insert(call, id);
+                client.records.meters.add(&record.topic, at, 1);
+            }
+            Command::Close { .. } => client.closing = Some(call),
+            Command::Assign { partitions } => client.assigned = partitions.clone(),
+            Command::Subscribe { .. } | Command::Unsubscribe => client.assigned.clear(),
+            Command::Configure { keys, .. } => client.acks_all = acks(keys) == "all",
+            _ => {}
+        }
+    }
+
+    fn client_note(&mut self, client: usize, note: &Note, next_effect: WriteId) {
+        let Some(client) = self.clients.get_mut(client) else { return };
+        match note {
+            Note::BatchCreated { batch, partition } => {
+                client.batches.insert(*batch, ProducerBatch { partition: partition.clone(), sends: Vec::new() });
+            }
+            Note::RecordBatched { call, batch } => {
+                let (Some(id), Some(batch)) = (client.sends.get(call), client.batches.get_mut(batch)) else { return };
+                self.sends.add_to_batch(*id, batch);
+            }
+            Note::RequestSent { batches, .. } if !batches.is_empty() => {
+                let batches = batches.iter().filter_map(|batch| client.batches.get(batch));
+                self.sends.enter_network(next_effect, batches.cloned().collect());
+            }
+            Note::BatchRetried { batch, error_code, .. } => {
+                client.error = Some(ErrorCode(*error_code).name());
+                if let Some(batch) = client.batches.get(batch) {
+                    self.sends.set_pending_state(&batch.sends, SendState::Buffered);
+                }
+            }
+            Note::PositionSet { partition, offset } => {
+                let Some(previous) = client.positions.insert(partition.clone(), *offset) else { return };
+                let log_start = self.partitions.get(partition).and_then(PartitionHistory::log_start).unwrap_or(0);
+                let (offsets, missed) = (previous..log_start.min(*offset), &mut client.records.missed);
+                if !offsets.is_empty() {
+                    missed.drain(..missed.len().saturating_sub(MISSED_MAX - 1));
+                    missed.push(Missed { partition: partition.clone(), offsets, event: next_effect.ordinal });
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn reply(&mut self, client: usize, call: CallId, reply: &Reply, at: Instant) {
+        let Some(client) = self.clients.get_mut(client) else { return };
+        let send = client.sends.get(&call).map_or(&[][..], std::slice::from_ref);
+        match reply {
+            Reply::Acked(_) => {
+                client.error = None;
+                self.sends.set_pending_state(send, SendState::Acknowledged);
+            }
+            Reply::Failed(exception) | Reply::Threw(exception) => {
+                client.error = Some(exception.class);
+                self.sends.set_pending_state(send, SendState::Failed);
+            }
+            Reply::Produced(RawResponse::Answered { error_code, .. }) => {
+                client.error = Some(ErrorCode(*error_code)).filter(|code| code.is_error()).map(ErrorCode::name);
+            }
+            Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
+                self.consumed += records.len() as u64;
+                for record in records {
+                    client.receive(record);
+                    client.records.meters.add(&record.partition.topic, at, 1);
+                }
+            }
+            Reply::Rebalance { event: RebalanceEvent::Revoked | RebalanceEvent::Lost, partitions } => {
+                client.revoked.extend_from_slice(partitions);
+            }
+            Reply::Rebalance { partitions, .. } => client.revoked.retain(|revoked| !partitions.contains(revoked)),
+            Reply::Offsets(_) => client.error = None,
+            Reply::Done => client.is_closed |= client.closing == Some(call),
+            _ => {}
+        }
+    }
+
+    /// A note of a group coordinator.
+    pub(super) fn member_note(&mut self, note: &Note) {
+        for client in &mut self.clients {
+            match note {
+                Note::MemberJoined { member_id, client_id, .. } if client.client_id == *client_id => {
+                    client.member_id = Some(member_id.clone());
+                }
+                Note::MemberAssigned { member_id, partitions, .. } if client.member_id.as_ref() == Some(member_id) => {
+                    client.revoked.retain(|revoked| !partitions.contains(revoked));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    pub(super) fn add_processed(&mut self, Processing { client, group, records: new, .. }: &Processing) {
+        let Some(ClientHistory { records, .. }) = self.clients.get_mut(*client) else { return };
+        let mut of_group = group.clone().map(|group| self.group_processed.entry(group).or_default());
+        for record in new {
+            let record = ProcessedRecord { key: kept(&record.key), value: kept(&record.value), ..record.clone() };
+            let insert = |offsets: &mut ProcessedOffsets| {
+                offsets.entry(record.partition.clone()).or_default().insert(record.offset)
+            };
+            let is_new = if self.partitions.contains_key(&record.partition) || !is_user_topic(&record.partition.topic) {
+                insert(&mut records.processed_offsets) & of_group.as_deref_mut().is_none_or(insert)
+            } else {
+                // The offset of a database row is its index in one select, which changes when another row is deleted.
+                let row = (&record.partition, &record.key, &record.value);
+                !records.processed.iter().any(|Processed { record: of, .. }| (&of.partition, &of.key, &of.value) == row)
+            };
+            let source = records.unprocessed.iter().chain(&records.received).rfind(|source| {
+                source.offset == record.offset && source.partition == record.partition && source.value == record.value
+            });
+            let leader_epoch = source.map(|source| source.leader_epoch);
+            records.processed.push(Processed { record, leader_epoch, is_repeated: !is_new });
+        }
+    }
+
+    /// Replaces each client's older received and processed records with counts.
+    pub(super) fn summarize_clients(&mut self, lab: &Lab) {
+        for client in self.real_clients.values_mut() {
+            client.records.take_older_received();
+        }
+        for (index, client) in lab.experiment().clients.iter().enumerate().take(self.clients.len()) {
+            let ClientRecords { processed, unprocessed, older, .. } = &mut self.clients[index].records;
+            for Processed { record, is_repeated, .. } in
+                processed.drain(..processed.len().saturating_sub(RECENT_RECORDS))
+            {
+                let older = older.entry(record.partition.topic).or_default();
+                older.processed += 1;
+                older.repeated += usize::from(is_repeated);
+            }
+            let mut candidates = std::mem::take(unprocessed);
+            candidates.extend(self.clients[index].records.take_older_received());
+            if handles_records(lab, index) {
+                let group = lab.config_of(client).remove("group.id");
+                candidates.retain(|record| !self.is_processed(index, group.as_deref(), record));
+                candidates.drain(..candidates.len().saturating_sub(UNPROCESSED_MAX));
+                self.clients[index].records.unprocessed = candidates;
+            }
+        }
+    }
+}

@@ -1,0 +1,67 @@
+//! Counts records, in all and in each of the last seconds.
+
+use crate::node::Instant;
+use crate::ordered::BTreeMap;
+
+const SECOND_US: u64 = 1_000_000;
+
+/// A rate is the average of this many seconds, including the current one.
+const SECONDS: u64 = 5;
+
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Meter {
+    pub total: u64,
+    /// When it counted its first record.
+    pub since: Option<Instant>,
+    last_second: u64,
+    /// By second, modulo its length.
+    recent: [u64; SECONDS as usize],
+}
+
+/// A meter for each topic.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct TopicMeters(pub BTreeMap<String, Meter>);
+
+fn slot(second: u64) -> usize {
+    (second % SECONDS) as usize
+}
+
+impl Meter {
+    pub(super) fn add(&mut self, at: Instant, records: u64) {
+        let second = at.0 / SECOND_US;
+        for passed in (self.last_second + 1..second + 1).take(SECONDS as usize) {
+            self.recent[slot(passed)] = 0;
+        }
+        self.recent[slot(second)] += records;
+        (self.total, self.last_second, self.since) = (self.total + records, second, self.since.or(Some(at)));
+    }
+
+    /// Records per second. `now` is not before the last record.
+    pub fn rate(&self, now: Instant) -> f64 {
+        let first = (now.0 / SECOND_US).saturating_sub(SECONDS - 1);
+        let records: u64 = (first..self.last_second + 1).map(|second| self.recent[slot(second)]).sum();
+        records as f64 * SECOND_US as f64 / (now.0 - first * SECOND_US).max(SECOND_US) as f64
+    }
+}
+
+impl TopicMeters {
+    pub(super) fn add(&mut self, topic: &str, at: Instant, records: u64) {
+        match self.0.get_mut(topic) {
+            Some(meter) => meter.add(at, records),
+            None => self.0.entry(topic.to_owned()).or_default().add(at, records),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rate_covers_only_the_last_seconds() {
+        let (mut meter, at) = (Meter::default(), |second| Instant(second * SECOND_US));
+        meter.add(at(10), 1_000);
+        (20..24).for_each(|second| meter.add(at(second), 3));
+        assert_eq!((meter.total, meter.rate(at(24)), meter.rate(at(28))), (1_012, 3.0, 0.0));
+    }
+}

@@ -1,0 +1,229 @@
+//! State accumulated from past events: the offset of each send, each client's results, and how each process ended.
+//!
+//! A long live run keeps its newest records one by one, and the older ones as counts and offset sets.
+
+mod append_times;
+mod clients;
+mod meter;
+mod offset_set;
+mod partitions;
+mod rejection;
+mod sends;
+mod shares;
+mod terminals;
+
+pub(crate) use clients::{ClientHistory, Missed, OlderRecords, Processed, Received, acks, handles_records};
+pub(crate) use partitions::{Leadership, PartitionHistory, ReplicaHistory, TAIL_OFFSETS};
+pub(crate) use rejection::Rejection;
+pub(crate) use sends::{Append, Send, SendState, Sender};
+
+use bytes::Bytes;
+
+use self::clients::ProcessedOffsets;
+use self::sends::Sends;
+use self::shares::Shares;
+use self::terminals::TerminalHistory;
+use super::fault::Appearance;
+use super::recording::{JavaNote, Recording};
+use super::state::{self, GroupView, OffsetView, client_of, latest_leader, node_of};
+use super::status::Status;
+use crate::lab::Lab;
+use crate::node::{EffectKind, Input, Note, TopicPartition};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::runner::ProgramNote;
+use crate::sim::{Event, EventKind, Fault, FrameAction, LostWhy, ProcessId, WriteId};
+
+/// A live run is summarized once it has sent, appended and received more records than this in all.
+const DETAILED_RECORDS_MAX: u64 = 2_000;
+
+/// A summarized history forgets a lost or held frame after so many events.
+const FRAME_FAULT_EVENTS: u64 = 20_000;
+
+/// More than a view shows of a key or value.
+const KEPT_BYTES_MAX: usize = 1_024;
+
+/// A fold over the events of a run.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct History {
+    /// How many events are included.
+    pub events: u64,
+    /// The first event after the warm-up.
+    pub first_event: u64,
+    /// Whether older records are only counted.
+    pub is_summarized: bool,
+    pub sends: Sends,
+    pub shares: Shares,
+    /// Without the internal topics.
+    pub partitions: BTreeMap<TopicPartition, PartitionHistory>,
+    /// Parallel to the experiment's clients, up to the last one that has had an event.
+    pub clients: Vec<ClientHistory>,
+    pub real_clients: BTreeMap<Sender, ClientHistory>,
+    /// How many records leaders have appended to user topics, without transaction markers.
+    pub produced: u64,
+    /// How many records polls have returned.
+    pub consumed: u64,
+    /// How each process last went down.
+    pub went_down: BTreeMap<ProcessId, Status>,
+    /// Each with its lower process id first.
+    pub cut_links: Vec<(ProcessId, ProcessId)>,
+    /// The newest epoch of the metadata quorum, and its leader.
+    pub quorum: (i32, Option<i32>),
+    /// Frames that were held or lost in the network.
+    pub frame_faults: BTreeSet<WriteId>,
+    terminals: BTreeMap<ProcessId, TerminalHistory>,
+    /// By group.
+    group_processed: BTreeMap<String, ProcessedOffsets>,
+    /// By node: the end of the metadata that its broker has applied.
+    metadata_ends: BTreeMap<i32, i64>,
+    /// By topic: the brokers that have reported its creation.
+    creations: BTreeMap<String, Vec<i32>>,
+}
+
+impl History {
+    /// As [`state::groups`], with the progress of share groups, which a group coordinator does not have.
+    pub fn groups(&self, lab: &Lab) -> Vec<GroupView> {
+        let mut groups = state::groups(lab);
+        for share in &self.shares.partitions {
+            let partition = share.partition.clone();
+            let Some(group) = groups.iter_mut().find(|group| group.id == share.group && group.is_share_group()) else {
+                continue;
+            };
+            let lag = latest_leader(lab, &partition.topic, partition.partition)
+                .map(|(_, ends)| share.lag(ends.high_watermark));
+            group.offsets.retain(|offset| offset.partition != partition);
+            let index = group.offsets.partition_point(|offset| offset.partition < partition);
+            group
+                .offsets
+                .insert(index, OffsetView { partition, committed: Some(share.start_offset), pending: None, lag });
+        }
+        groups
+    }
+
+    /// Before the warm-up, which has `first_event` events.
+    pub fn new(first_event: u64) -> History {
+        History { first_event, ..History::default() }
+    }
+
+    /// Adds the next event. `lab` is at or after it.
+    pub fn add(&mut self, event: &Event, lab: &Lab, recording: &Recording) {
+        self.events = event.id.ordinal + 1;
+        let client = event.process().and_then(|process| client_of(lab, process));
+        if let Some(client) = client {
+            self.add_clients(lab, client);
+        }
+        match (&event.what, client) {
+            (EventKind::Fault(fault), _) => self.fault(event, *fault, lab, recording),
+            (EventKind::Lost { write, why, .. }, _) => {
+                if let Some(write) = WriteId::of(*write)
+                    && (self.sends.leave_network(write) || *why == LostWhy::Cut)
+                {
+                    self.frame_faults.insert(write);
+                }
+            }
+            (EventKind::Handled { process, .. }, Some(client)) => {
+                self.shares.client_event(*process, event);
+                self.client_event(client, event, recording);
+            }
+            (EventKind::Handled { process, .. }, None) => {
+                if let Some(node) = node_of(lab, *process) {
+                    self.server_event(node, event, recording);
+                } else {
+                    self.shares.client_event(*process, event);
+                    self.terminal_event(*process, event);
+                }
+            }
+            _ => {}
+        }
+        for processing in recording.processing(event.id.ordinal) {
+            self.add_clients(lab, processing.client);
+            self.add_processed(processing);
+        }
+        for JavaNote { note, .. } in recording.java_notes(event.id.ordinal) {
+            if let ProgramNote::Created { client, config } = note {
+                self.add_clients(lab, *client);
+                self.configure(*client, config);
+            }
+        }
+    }
+
+    /// Replaces the older records with counts, if there are many. `lab` is at the last event.
+    pub fn summarize(&mut self, lab: &Lab) {
+        self.is_summarized |= self.sends.count() as u64 + self.produced + self.consumed > DETAILED_RECORDS_MAX;
+        if self.is_summarized {
+            self.summarize_sends();
+            self.summarize_clients(lab);
+            self.shares.summarize();
+            self.frame_faults.retain(|write| write.ordinal + FRAME_FAULT_EVENTS >= self.events);
+        }
+    }
+
+    fn fault(&mut self, event: &Event, fault: Fault, lab: &Lab, recording: &Recording) {
+        let ordered = |(a, b): (ProcessId, ProcessId)| (a.min(b), a.max(b));
+        match fault {
+            Fault::Start { process, .. } => {
+                if let Some(client) = client_of(lab, process).filter(|_| self.went_down.contains_key(&process)) {
+                    self.restart(client);
+                }
+            }
+            Fault::CutLink { between, .. } => self.cut_links.push(ordered(between)),
+            Fault::MendLink { between, .. } => self.cut_links.retain(|link| *link != ordered(between)),
+            Fault::Frame { write, action: FrameAction::Hold(_) } => _ = self.frame_faults.insert(write),
+            _ => {}
+        }
+        let Some((process, status)) = fault.process().zip(Appearance::of(&fault).status) else { return };
+        self.went_down.insert(process, status);
+        if let Some(client) = client_of(lab, process).and_then(|client| self.clients.get_mut(client)) {
+            client.crash_line = match event.cause.and_then(|cause| recording.event(cause.event.ordinal)) {
+                Some(Event { what: EventKind::Line { line, .. }, .. }) => Some(*line),
+                _ => None,
+            };
+        }
+        if fault.disk_loss().is_some() {
+            let node = node_of(lab, process);
+            for leader in self.partitions.values_mut().filter_map(|partition| partition.last_leader.as_mut()) {
+                leader.lost_data |= Some(leader.node) == node;
+            }
+        }
+    }
+
+    fn server_event(&mut self, node: i32, event: &Event, recording: &Recording) {
+        if let Some(request) = frame_read(event, recording) {
+            self.sends.leave_network(request);
+        }
+        for effect in event.effects() {
+            let EffectKind::Note(note) = &effect.kind else { continue };
+            self.shares.server_note(node, note, event.at);
+            match note {
+                Note::Appended { .. } => _ = self.append(node, event, effect, recording),
+                Note::DuplicateBatch { partition, .. } | Note::Refused { partition, .. } => {
+                    if let Some(partition) = self.partitions.get_mut(partition) {
+                        partition.rejection = Rejection::of(note, event, recording).or(partition.rejection);
+                    }
+                }
+                Note::QuorumLeader { leader, epoch } => {
+                    let has_resigned = self.quorum == (*epoch, Some(node));
+                    if *epoch > self.quorum.0 || has_resigned || (*epoch == self.quorum.0 && *leader == Some(node)) {
+                        self.quorum = (*epoch, *leader);
+                    }
+                }
+                Note::MemberJoined { .. } | Note::MemberAssigned { .. } => self.member_note(note),
+                note => _ = self.partition_note(node, note),
+            }
+        }
+    }
+}
+
+/// The start of a key or value. It is a copy, so that it does not keep a whole frame in memory.
+fn kept(bytes: &Option<Bytes>) -> Option<Bytes> {
+    bytes.as_ref().map(|bytes| Bytes::copy_from_slice(&bytes[..bytes.len().min(KEPT_BYTES_MAX)]))
+}
+
+/// The frame that a process reads in this event. For a copy made by the network, the original.
+fn frame_read(event: &Event, recording: &Recording) -> Option<WriteId> {
+    let EventKind::Handled { input: Input::Bytes { .. }, .. } = event.what else { return None };
+    let cause = event.cause?;
+    WriteId::of(cause).or_else(|| match recording.event(cause.event.ordinal)?.what {
+        EventKind::Fault(Fault::Frame { write, .. }) => Some(write),
+        _ => None,
+    })
+}

@@ -1,0 +1,59 @@
+//! A set of offsets that takes one bit for each, and is cheap to clone.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+const BLOCK_OFFSETS: i64 = 4_096;
+
+type Block = [u64; BLOCK_OFFSETS as usize / 64];
+
+/// Blocks with their first offset, ascending.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct OffsetSet(Vec<(i64, Arc<Block>)>);
+
+/// The first offset of an offset's block, the index of its word, and its bit.
+fn locate(offset: i64) -> (i64, usize, u64) {
+    let within = offset.rem_euclid(BLOCK_OFFSETS);
+    (offset - within, within as usize / 64, 1 << (within % 64))
+}
+
+impl OffsetSet {
+    /// Returns whether it is new.
+    pub fn insert(&mut self, offset: i64) -> bool {
+        let (first, word, bit) = locate(offset);
+        let index = self.0.binary_search_by_key(&first, |(first, _)| *first).unwrap_or_else(|index| {
+            self.0.insert(index, (first, Arc::new([0; _])));
+            index
+        });
+        let word = &mut Arc::make_mut(&mut self.0[index].1)[word];
+        std::mem::replace(word, *word | bit) & bit == 0
+    }
+
+    pub fn contains(&self, offset: i64) -> bool {
+        let (first, word, bit) = locate(offset);
+        self.0.binary_search_by_key(&first, |(first, _)| *first).is_ok_and(|index| self.0[index].1[word] & bit != 0)
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// How many of its offsets are in `range`.
+    pub fn count(&self, range: Range<i64>) -> usize {
+        self.words(range).map(|(_, word)| word.count_ones() as usize).sum()
+    }
+
+    /// Its highest offset in `range`.
+    pub fn last(&self, range: Range<i64>) -> Option<i64> {
+        self.words(range).filter_map(|(first, word)| Some(first + i64::from(word.checked_ilog2()?))).last()
+    }
+
+    /// Words with their first offset, ascending, and without the bits outside `range`.
+    fn words(&self, Range { start, end }: Range<i64>) -> impl Iterator<Item = (i64, u64)> {
+        let below = |end: i64, first: i64| ((1_u128 << end.saturating_sub(first).clamp(0, 64)) - 1) as u64;
+        let blocks = self.0.iter().filter(move |(first, _)| *first < end && start < first + BLOCK_OFFSETS);
+        let words =
+            blocks.flat_map(|(first, block)| (0..).zip(block.iter()).map(move |(at, word)| (first + 64 * at, word)));
+        words.map(move |(first, word)| (first, word & below(end, first) & !below(start, first)))
+    }
+}

@@ -1,0 +1,318 @@
+//! The leaders of each partition, the extent of each replica's log, and what leaders have appended.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use super::append_times::AppendTimes;
+use super::meter::Meter;
+use super::offset_set::OffsetSet;
+use super::{Append, History, Rejection, Send, SendState, frame_read};
+use crate::history::recording::Recording;
+use crate::history::status::RecordMark;
+use crate::node::{Effect, EffectKind, Note, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::record::MARKER_BYTES;
+use crate::sim::Event;
+use crate::wire::ApiKey;
+
+/// How many offsets at the end of each log a summarized history shows one by one.
+pub(crate) const TAIL_OFFSETS: i64 = 32;
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct PartitionHistory {
+    /// The newest that a broker has applied.
+    pub leadership: Option<Leadership>,
+    /// The end of some committed metadata that has the partition.
+    pub listed_at: i64,
+    pub last_leader: Option<LastLeader>,
+    /// The end of the log after the last append by a leader.
+    pub end: i64,
+    /// Whether any replica has been compacted.
+    pub is_compacted: bool,
+    pub rejection: Option<Rejection>,
+    /// What leaders have appended, without transaction markers.
+    pub meter: Meter,
+    pub append_times: AppendTimes,
+    /// By node.
+    pub replicas: BTreeMap<i32, ReplicaHistory>,
+    /// By leader epoch.
+    pub epochs: BTreeMap<i32, EpochOffsets>,
+    /// The sends of the batches that leaders appended, by leader epoch and base offset.
+    pub(super) appends: BTreeMap<(i32, i64), Arc<[usize]>>,
+}
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Leadership {
+    pub leader: Option<i32>,
+    pub leader_epoch: i32,
+    pub partition_epoch: i32,
+    pub isr: Vec<i32>,
+    pub elr: Vec<i32>,
+}
+
+impl Leadership {
+    /// `None` unless the note is a [`Note::PartitionChanged`].
+    pub fn of(note: &Note) -> Option<Self> {
+        match note {
+            Note::PartitionChanged {
+                leader,
+                leader_epoch,
+                partition_epoch,
+                in_sync_replicas,
+                eligible_leader_replicas,
+                ..
+            } => Some(Self {
+                leader: (*leader >= 0).then_some(*leader),
+                leader_epoch: *leader_epoch,
+                partition_epoch: *partition_epoch,
+                isr: in_sync_replicas.clone(),
+                elr: eligible_leader_replicas.clone(),
+            }),
+            _ => None,
+        }
+    }
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct LastLeader {
+    pub node: i32,
+    pub epoch: i32,
+    /// It has had a power cut or lost its disk since it became the leader.
+    pub lost_data: bool,
+}
+
+/// A replica as its broker last reported it.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct ReplicaHistory {
+    pub start: i64,
+    pub high_watermark: i64,
+    /// What recovery cut from the end of the log at the broker's last start, until the next append.
+    pub truncated_bytes: u64,
+    end: i64,
+    /// The first offset of each leader epoch in the log, ascending. The epoch is `None` for offsets that the replica
+    /// skipped, because its leader had deleted or compacted them.
+    epochs: Vec<(i64, Option<i32>)>,
+}
+
+/// Some of the offsets that the leader of one epoch has written.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct EpochOffsets {
+    pub markers: OffsetSet,
+    /// Of the sends that are only counted; likewise the next two.
+    pub acknowledged: OffsetSet,
+    pub acknowledged_by_all: OffsetSet,
+    pub duplicates: OffsetSet,
+}
+
+impl ReplicaHistory {
+    /// The offsets below `end` that the log has, or has had and deleted, from the leader of this epoch.
+    pub fn ranges_of(&self, leader_epoch: i32, end: i64) -> impl Iterator<Item = Range<i64>> {
+        let ends = self.epochs.iter().skip(1).map(|(first, _)| *first).chain([end]);
+        let runs = self.epochs.iter().zip(ends).filter(move |((_, of), _)| of.is_none_or(|of| of == leader_epoch));
+        runs.map(move |((first, _), next)| *first..next.min(end))
+    }
+
+    /// `None` for an offset that the replica skipped.
+    pub fn epoch_at(&self, offset: i64) -> Option<i32> {
+        self.epochs.iter().rfind(|(first, _)| *first <= offset)?.1
+    }
+
+    /// Whether both logs have the same leaders' records below `end`.
+    pub fn agrees_with(&self, other: &ReplicaHistory, end: i64) -> bool {
+        let is_below = |(first, _): &&(i64, Option<i32>)| *first < end;
+        self.epochs.iter().filter(is_below).eq(other.epochs.iter().filter(is_below))
+    }
+
+    /// Truncates the log to `end`, or skips ahead to it.
+    fn set_end(&mut self, end: i64) {
+        self.epochs.retain(|(first, _)| *first < end);
+        if end > self.end {
+            self.begin_epoch(None);
+        }
+        self.end = end;
+    }
+
+    fn begin_epoch(&mut self, epoch: Option<i32>) {
+        if self.epochs.last().is_none_or(|(_, last)| *last != epoch) {
+            self.epochs.push((self.end, epoch));
+        }
+    }
+
+    fn append(&mut self, offsets: Range<i64>, leader_epoch: i32) {
+        // A gap within one epoch belongs to it.
+        let continues =
+            offsets.start >= self.end && self.epochs.last().is_some_and(|(_, of)| *of == Some(leader_epoch));
+        if !continues {
+            self.set_end(offsets.start);
+            self.begin_epoch(Some(leader_epoch));
+        }
+        (self.end, self.truncated_bytes) = (offsets.end, 0);
+    }
+}
+
+impl PartitionHistory {
+    /// Of the last leader.
+    pub(super) fn log_start(&self) -> Option<i64> {
+        Some(self.replicas.get(&self.last_leader?.node)?.start)
+    }
+
+    /// The send that the leader of this epoch wrote at this offset.
+    pub fn send_at(&self, leader_epoch: i32, offset: i64) -> Option<usize> {
+        let ((_, base), sends) = self.appends.range((leader_epoch, 0)..=(leader_epoch, offset.max(0))).next_back()?;
+        sends.get(usize::try_from(offset - base).ok()?).copied()
+    }
+
+    /// The mark of a record whose send is only counted.
+    pub fn older_mark(&self, leader_epoch: i32, offset: i64) -> Option<RecordMark> {
+        self.epochs.get(&leader_epoch)?.duplicates.contains(offset).then_some(RecordMark::Duplicate)
+    }
+
+    /// Keeps the offsets of a send that is only counted from now on.
+    pub(super) fn add_older(&mut self, send: &Send) {
+        let leader = self.last_leader.and_then(|leader| self.replicas.get(&leader.node));
+        let mut kept = send.appends.iter().filter(|append| {
+            leader.is_some_and(|log| log.ranges_of(append.leader_epoch, log.end).any(|of| of.contains(&append.offset)))
+        });
+        if let Some(first) = kept.next().or(send.appends.last()).filter(|_| send.state == SendState::Acknowledged) {
+            let offsets = self.epochs.entry(first.leader_epoch).or_default();
+            offsets.acknowledged.insert(first.offset);
+            if send.acks_all {
+                offsets.acknowledged_by_all.insert(first.offset);
+            }
+        }
+        for copy in kept {
+            self.epochs.entry(copy.leader_epoch).or_default().duplicates.insert(copy.offset);
+        }
+    }
+}
+
+impl History {
+    /// The send that a replica has or has had at an offset, unless it is only counted.
+    pub fn send_in_replica(&self, partition: &TopicPartition, node: i32, offset: i64) -> Option<&Send> {
+        let partition = self.partitions.get(partition)?;
+        self.sends.get(partition.send_at(partition.replicas.get(&node)?.epoch_at(offset)?, offset)?)
+    }
+
+    /// `effect` is the note of an append.
+    pub(super) fn append(&mut self, node: i32, event: &Event, effect: &Effect, recording: &Recording) -> Option<()> {
+        let EffectKind::Note(Note::Appended { partition: name, base_offset, last_offset, leader_epoch, size }) =
+            &effect.kind
+        else {
+            return None;
+        };
+        let (offsets, leader_epoch) = (*base_offset..last_offset + 1, *leader_epoch);
+        let partition = user_partition(&mut self.partitions, name)?;
+        partition.replicas.entry(node).or_default().append(offsets.clone(), leader_epoch);
+
+        // The request was read in this event, or in an earlier one if the append had to wait.
+        let earlier = effect.because.earlier.iter().filter_map(|id| recording.event(id.ordinal));
+        let reads = std::iter::once(event).chain(earlier);
+        let count = offsets.end - offsets.start;
+        let requests = reads.clone().filter_map(|event| frame_read(event, recording));
+        let mut batches = requests.flat_map(|request| self.sends.batches_in(request));
+        let batch = batches.find(|batch| batch.partition == *name && batch.sends.len() as i64 == count);
+        let sends: Option<Arc<[usize]>> = batch.map(|batch| batch.sends.as_slice().into());
+        let is_leader = partition.last_leader.is_some_and(|last| (last.node, last.epoch) == (node, leader_epoch));
+        if is_leader {
+            partition.end = offsets.end;
+        }
+        let is_produce =
+            |note: &Note| matches!(note, Note::RequestReceived { api_key, .. } if ApiKey(*api_key) == ApiKey::PRODUCE);
+        if let Some(sends) = sends {
+            let mut append = Append { event: event.id.ordinal, offset: offsets.start, leader_epoch };
+            for id in sends.iter() {
+                self.sends.update(&[*id], |send| send.appends.push(append));
+                append.offset += 1;
+            }
+            partition.appends.insert((leader_epoch, offsets.start), sends);
+        } else if !is_leader {
+            return None;
+        } else if *size == MARKER_BYTES && !reads.flat_map(|event| event.notes()).any(is_produce) {
+            partition.epochs.entry(leader_epoch).or_default().markers.insert(offsets.start);
+            return None;
+        }
+        self.produced += count.unsigned_abs();
+        partition.meter.add(event.at, count.unsigned_abs());
+        if is_leader {
+            partition.append_times.push(offsets.start, event.at);
+        }
+        Some(())
+    }
+
+    pub(super) fn partition_note(&mut self, node: i32, note: &Note) -> Option<()> {
+        match note {
+            Note::MetadataCommitted { offset } => _ = self.metadata_ends.insert(node, *offset),
+            Note::TopicCreated { topic, .. } => self.create_topic(node, topic),
+            Note::PartitionChanged { partition, partition_epoch, .. } => {
+                let partition = user_partition(&mut self.partitions, partition)?;
+                if partition.leadership.as_ref().is_none_or(|known| known.partition_epoch < *partition_epoch) {
+                    partition.listed_at = self.metadata_ends.get(&node).copied().unwrap_or(i64::MAX);
+                    partition.leadership = Leadership::of(note);
+                }
+            }
+            Note::BecameLeader { partition, leader_epoch, .. } => {
+                let partition = user_partition(&mut self.partitions, partition)?;
+                let end = partition.replicas.entry(node).or_default().end;
+                if partition.last_leader.is_none_or(|last| last.epoch < *leader_epoch) {
+                    partition.last_leader = Some(LastLeader { node, epoch: *leader_epoch, lost_data: false });
+                    partition.end = end;
+                }
+            }
+            Note::BecameFollower { partition, .. } => _ = self.replica(partition, node)?,
+            Note::LogCreated { partition } => {
+                *self.partitions.get_mut(partition)?.replicas.get_mut(&node)? = ReplicaHistory::default();
+            }
+            Note::LogStart { partition, offset } => {
+                let replica = self.replica(partition, node)?;
+                replica.start = *offset;
+                replica.set_end(replica.end.max(*offset));
+                let partition = self.partitions.get_mut(partition)?;
+                partition.append_times.discard_before(partition.log_start()?);
+            }
+            Note::LogLoaded { partition, log_start, log_end, truncated } => {
+                let replica = self.replica(partition, node)?;
+                (replica.start, replica.truncated_bytes) = (*log_start, *truncated);
+                replica.set_end(*log_end);
+            }
+            Note::CleaningStarted { partition, .. } => self.partitions.get_mut(partition)?.is_compacted = true,
+            Note::Truncated { partition, log_end, .. } => self.replica(partition, node)?.set_end(*log_end),
+            Note::HighWatermark { partition, offset } => self.replica(partition, node)?.high_watermark = *offset,
+            _ => {}
+        }
+        Some(())
+    }
+
+    /// Every broker reports a topic's creation. A second report means that it was deleted and created again.
+    fn create_topic(&mut self, node: i32, topic: &str) {
+        let reporters = self.creations.entry(topic.to_owned()).or_default();
+        if reporters.contains(&node) {
+            reporters.clear();
+            self.partitions.retain(|name, _| name.topic != topic);
+            self.sends.make_obsolete(topic);
+            self.shares.partitions.retain(|share| share.partition.topic != topic);
+            let processed = self.group_processed.values_mut();
+            processed.for_each(|processed| processed.retain(|name, _| name.topic != topic));
+            self.clients
+                .iter_mut()
+                .chain(self.real_clients.values_mut())
+                .for_each(|client| client.forget_offsets(topic));
+        }
+        reporters.push(node);
+    }
+
+    fn replica(&mut self, partition: &TopicPartition, node: i32) -> Option<&mut ReplicaHistory> {
+        Some(user_partition(&mut self.partitions, partition)?.replicas.entry(node).or_default())
+    }
+}
+
+/// `None` for an internal topic.
+fn user_partition<'a>(
+    partitions: &'a mut BTreeMap<TopicPartition, PartitionHistory>,
+    name: &TopicPartition,
+) -> Option<&'a mut PartitionHistory> {
+    is_user_topic(&name.topic).then(|| partitions.entry(name.clone()).or_default())
+}
+
+pub(super) fn is_user_topic(topic: &str) -> bool {
+    !topic.starts_with("__")
+}

@@ -1,0 +1,47 @@
+//! A batch that a leader did not append because of its sequence number.
+
+use serde::Serialize;
+
+use super::frame_read;
+use crate::history::recording::Recording;
+use crate::history::story::sent_bytes;
+use crate::node::Note;
+use crate::record::Batch;
+use crate::sim::{Cause, Event};
+use crate::wire::frame::without_prefix;
+use crate::wire::messages::produce::ProduceRequest;
+use crate::wire::{ErrorCode, RequestFrame};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Rejection {
+    /// Of its first record.
+    pub sequence: i32,
+    /// The offset of the batch that it repeats. `None` if it was out of order.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub duplicate_of: Option<i64>,
+}
+
+impl Rejection {
+    /// `None` for any other note, or unless the event has read a request with one batch for that partition index.
+    pub(super) fn of(note: &Note, event: &Event, recording: &Recording) -> Option<Rejection> {
+        let (partition, duplicate_of) = match note {
+            Note::DuplicateBatch { partition, base_offset } => (partition, Some(*base_offset)),
+            Note::Refused { partition, error_code }
+                if ErrorCode(*error_code) == ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER =>
+            {
+                (partition, None)
+            }
+            _ => return None,
+        };
+        let write = frame_read(event, recording)?;
+        let sent = recording.event(write.ordinal)?;
+        let bytes = sent_bytes(sent, Cause { event: sent.id, effect: Some(write.effect) })?;
+        let request: ProduceRequest = RequestFrame::new(without_prefix(&bytes)).ok()?.read()?;
+        let batches = request.topic_data.into_iter().flat_map(|topic| topic.partition_data);
+        let mut own = batches.filter(|data| data.index == partition.partition);
+        let records = own.next().filter(|_| own.next().is_none())?.records?;
+        Some(Rejection { sequence: Batch::new(records.to_bytes().ok()?).ok()?.base_sequence(), duplicate_of })
+    }
+}

@@ -1,0 +1,294 @@
+//! Each send, from its call to its callback, and the offsets at which leaders appended it.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use super::partitions::is_user_topic;
+use super::{History, TAIL_OFFSETS, kept};
+use crate::node::{ObservedRecord, ProducerRecord, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::sim::{ProcessId, WriteId};
+
+/// How many of the newest sends a summarized history keeps, besides the pending ones and those at the end of each log.
+const RECENT_SENDS: usize = 128;
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Sends {
+    /// By id. Shared with checkpoints.
+    recent: Vec<Arc<Send>>,
+    /// Including those that are only counted.
+    count: usize,
+    /// How many of them have `is_extra_attempt`.
+    extra_attempts: usize,
+    /// How many of those that are only counted were acknowledged, and how many failed.
+    older: (usize, usize),
+    /// How many acknowledged sends that are only counted never reached a log, and how many of those had acks=all.
+    pub never_appended: (usize, usize),
+    /// The first send of each value, key and topic.
+    originals: BTreeMap<(Option<Bytes>, Option<Bytes>, String), usize>,
+    /// The batches of each Produce request.
+    requests: BTreeMap<WriteId, Vec<ProducerBatch>>,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct Send {
+    /// Sends are numbered from 0.
+    pub id: usize,
+    /// `None` for a console tool. Its keys and values are not known.
+    pub sender: Option<Sender>,
+    pub topic: String,
+    pub key: Option<Bytes>,
+    pub value: Option<Bytes>,
+    /// The first send with the same topic, key and value. It differs if a scripted program sent the record again, or a real
+    /// client retried it in another partition or after its acknowledgement.
+    pub original: usize,
+    /// A real client's number for the record, which its retries share.
+    pub observed_id: Option<u64>,
+    /// Another send of the same record represents it in lists and totals.
+    pub is_extra_attempt: bool,
+    pub acks_all: bool,
+    pub state: SendState,
+    /// Known once it is in a batch.
+    pub partition: Option<TopicPartition>,
+    /// Oldest first. There are several if its batch was retried.
+    pub appends: Vec<Append>,
+    /// The last request that carried it has neither arrived nor been lost.
+    pub in_network: bool,
+    /// Its topic was deleted and created again.
+    pub is_obsolete: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Sender {
+    /// By its index in the experiment.
+    Client(usize),
+    /// By its gateway, and its index there.
+    Real(ProcessId, usize),
+}
+
+/// Where a leader appended a record. Earlier ones compare as less.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Append {
+    pub event: u64,
+    pub offset: i64,
+    pub leader_epoch: i32,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum SendState {
+    Buffered,
+    InFlight,
+    Acknowledged,
+    Failed,
+    /// The producer restarted before the callback ran.
+    Abandoned,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct ProducerBatch {
+    pub partition: TopicPartition,
+    pub sends: Vec<usize>,
+}
+
+impl Send {
+    /// Whether its callback has yet to run.
+    fn is_pending(&self) -> bool {
+        matches!(self.state, SendState::Buffered | SendState::InFlight)
+    }
+}
+
+impl Sends {
+    /// All of them, unless the history is summarized.
+    pub fn recent(&self) -> &[Arc<Send>] {
+        &self.recent
+    }
+
+    pub fn count(&self) -> usize {
+        self.count - self.extra_attempts
+    }
+
+    /// How many were acknowledged, and how many failed.
+    pub fn results(&self) -> (usize, usize) {
+        let in_state = |state| self.recent.iter().filter(|send| send.state == state && !send.is_extra_attempt).count();
+        (self.older.0 + in_state(SendState::Acknowledged), self.older.1 + in_state(SendState::Failed))
+    }
+
+    pub fn pending(&self) -> usize {
+        self.recent.iter().filter(|send| send.is_pending()).count()
+    }
+
+    /// Its index in [`Sends::recent`].
+    pub fn index_of(&self, id: usize) -> Option<usize> {
+        self.recent.binary_search_by_key(&id, |send| send.id).ok()
+    }
+
+    pub fn get(&self, id: usize) -> Option<&Send> {
+        Some(&self.recent[self.index_of(id)?])
+    }
+
+    pub(super) fn update(&mut self, ids: &[usize], mut change: impl FnMut(&mut Send)) {
+        for id in ids {
+            if let Some(index) = self.index_of(*id) {
+                change(Arc::make_mut(&mut self.recent[index]));
+            }
+        }
+    }
+
+    /// Returns its id. With `match_by_value`, a record that equals an earlier one counts as a copy of it.
+    pub(super) fn add(
+        &mut self,
+        sender: Option<Sender>,
+        record: &ProducerRecord,
+        acks_all: bool,
+        match_by_value: bool,
+    ) -> usize {
+        let (id, ProducerRecord { topic, key, value, .. }) = (self.count, record);
+        let original =
+            match_by_value.then(|| *self.originals.entry((value.clone(), key.clone(), topic.clone())).or_insert(id));
+        self.count += 1;
+        self.recent.push(Arc::new(Send {
+            id,
+            sender,
+            topic: topic.clone(),
+            key: kept(key),
+            value: kept(value),
+            original: original.unwrap_or(id),
+            observed_id: None,
+            is_extra_attempt: false,
+            acks_all,
+            state: SendState::Buffered,
+            partition: None,
+            appends: Vec::new(),
+            in_network: false,
+            is_obsolete: false,
+        }));
+        id
+    }
+
+    /// Completes a real client's send. If a retry is a send of its own, the acknowledged one counts, or else the retry.
+    pub(super) fn observe(&mut self, id: usize, gateway: ProcessId, client: usize, record: &ObservedRecord) {
+        if record.is_retry && self.get(id).is_some_and(|send| send.observed_id.is_none()) {
+            let earlier = self.observed(gateway, record.id);
+            let original = earlier.map_or(id, |send| send.original);
+            let extra = earlier.filter(|send| send.state != SendState::Acknowledged).map_or(id, |send| send.id);
+            self.update(&[id], |send| send.original = original);
+            self.update(&[extra], |send| send.is_extra_attempt = true);
+            self.extra_attempts += 1;
+        }
+        self.update(&[id], |send| {
+            (send.sender, send.observed_id) = (Some(Sender::Real(gateway, client)), Some(record.id));
+            (send.key, send.value) = (record.key.clone(), record.value.clone());
+        });
+    }
+
+    /// The send that stands for a real producer's record.
+    pub(super) fn observed(&self, gateway: ProcessId, record: u64) -> Option<&Send> {
+        self.recent.iter().map(Arc::as_ref).rfind(|send| {
+            send.observed_id == Some(record)
+                && !send.is_extra_attempt
+                && matches!(send.sender, Some(Sender::Real(of, _)) if of == gateway)
+        })
+    }
+
+    pub(super) fn add_to_batch(&mut self, id: usize, batch: &mut ProducerBatch) {
+        batch.sends.push(id);
+        self.update(&[id], |send| (send.partition, send.state) = (Some(batch.partition.clone()), SendState::Buffered));
+    }
+
+    /// Changes the state of those sends whose callback has not run.
+    pub(super) fn set_pending_state(&mut self, ids: &[usize], state: SendState) {
+        self.update(ids, |send| {
+            if send.is_pending() {
+                send.state = state;
+            }
+        });
+    }
+
+    pub(super) fn enter_network(&mut self, request: WriteId, batches: Vec<ProducerBatch>) {
+        for batch in &batches {
+            self.update(&batch.sends, |send| (send.state, send.in_network) = (SendState::InFlight, true));
+        }
+        self.requests.insert(request, batches);
+    }
+
+    /// A frame has arrived or is lost. Returns whether it is a Produce request.
+    pub(super) fn leave_network(&mut self, request: WriteId) -> bool {
+        self.update(&self.ids_in(request), |send| send.in_network = false);
+        self.requests.contains_key(&request)
+    }
+
+    pub(super) fn batches_in(&self, request: WriteId) -> &[ProducerBatch] {
+        self.requests.get(&request).map_or(&[], Vec::as_slice)
+    }
+
+    /// The sends in a Produce request.
+    pub fn ids_in(&self, request: WriteId) -> Vec<usize> {
+        self.batches_in(request).iter().flat_map(|batch| &batch.sends).copied().collect()
+    }
+
+    pub(super) fn make_obsolete(&mut self, topic: &str) {
+        for send in self.recent.iter_mut().filter(|send| send.topic == topic && !send.appends.is_empty()) {
+            Arc::make_mut(send).is_obsolete = true;
+        }
+    }
+}
+
+impl History {
+    /// The send that a leader of this epoch wrote at this offset.
+    pub fn send_at(&self, partition: &TopicPartition, leader_epoch: i32, offset: i64) -> Option<usize> {
+        self.partitions.get(partition)?.send_at(leader_epoch, offset)
+    }
+
+    /// Replaces the older sends that are complete with counts in their client and offsets in their partition.
+    pub(super) fn summarize_sends(&mut self) {
+        let newest = self.sends.count.saturating_sub(RECENT_SENDS);
+        self.sends.recent.retain(|send| {
+            let partition = send.partition.as_ref().and_then(|partition| self.partitions.get_mut(partition));
+            let partition = partition.filter(|_| !send.is_obsolete && !send.appends.is_empty());
+            let is_in_tail = partition.as_ref().zip(send.appends.last()).is_some_and(|(partition, append)| {
+                (partition.end - TAIL_OFFSETS..partition.end + TAIL_OFFSETS).contains(&append.offset)
+            });
+            if send.id >= newest || send.is_pending() || send.in_network || is_in_tail {
+                return true;
+            }
+            if let Some(partition) = partition {
+                partition.add_older(send);
+            } else if send.state == SendState::Acknowledged && send.appends.is_empty() && is_user_topic(&send.topic) {
+                self.sends.never_appended.0 += 1;
+                self.sends.never_appended.1 += usize::from(send.acks_all);
+            }
+            if send.is_extra_attempt {
+                return false;
+            }
+            self.sends.older.0 += usize::from(send.state == SendState::Acknowledged);
+            self.sends.older.1 += usize::from(send.state == SendState::Failed);
+            let client = send.sender.and_then(|sender| match sender {
+                Sender::Client(client) => self.clients.get_mut(client),
+                Sender::Real(..) => Some(self.real_clients.entry(sender).or_default()),
+            });
+            if let Some(client) = client {
+                client.add_older_send(send);
+            }
+            false
+        });
+        self.sends.originals.clear();
+        let mut requests = std::mem::take(&mut self.sends.requests);
+        // An append can wait for a transaction's verification, even after a send with acks=0 is complete.
+        let is_open = |id: &usize| {
+            self.sends.get(*id).is_some_and(|send| send.is_pending() || send.in_network || send.id >= newest)
+        };
+        requests.retain(|_, batches| batches.iter().flat_map(|batch| &batch.sends).any(is_open));
+        for client in &mut self.clients {
+            client.sends.retain(|_, id| is_open(id));
+            client.batches.retain(|_, batch| batch.sends.iter().any(is_open));
+        }
+        for terminal in self.terminals.values_mut() {
+            terminal.batches.retain(|_, (batch, _)| batch.sends.iter().any(is_open));
+        }
+        self.sends.requests = requests;
+        for partition in self.partitions.values_mut() {
+            partition.appends.retain(|_, sends| sends.iter().any(|id| self.sends.index_of(*id).is_some()));
+        }
+    }
+}

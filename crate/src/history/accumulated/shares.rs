@@ -1,0 +1,189 @@
+//! The state of each record in each share group, from the notes of the partitions' leaders.
+
+use std::ops::Range;
+
+use crate::disk::Slice;
+use crate::node::{EffectKind, GroupState, Instant, Note, RecordState, ShareTransition, TopicPartition};
+use crate::sim::{Event, ProcessId};
+use crate::wire::frame::without_prefix;
+use crate::wire::messages::share::heartbeat::ShareGroupHeartbeatRequest;
+use crate::wire::{ApiKey, RequestFrame};
+
+/// How many ranges below a start offset a summarized history keeps. The leader limits the others.
+const FINISHED_RANGES_MAX: usize = 64;
+/// Of more members, those with the oldest heartbeats are forgotten.
+const MEMBERS_MAX: usize = 256;
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Shares {
+    pub partitions: Vec<SharePartitionHistory>,
+    /// In the order of their last heartbeats.
+    pub members: Vec<ShareMember>,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct ShareMember {
+    pub id: String,
+    pub group: String,
+    pub process: ProcessId,
+}
+
+/// One group's progress in one partition.
+#[derive(Debug, Clone)]
+pub(crate) struct SharePartitionHistory {
+    pub group: String,
+    pub partition: TopicPartition,
+    pub start_offset: i64,
+    /// The broker that loaded the state last. A former leader's locks still expire, without any effect.
+    leader: i32,
+    /// Ascending and disjoint.
+    ranges: Vec<(Range<i64>, DeliveryState)>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct DeliveryState {
+    pub state: RecordState,
+    pub delivery_count: i16,
+    /// The id of the member that holds the records, and when the lock expires.
+    pub lock: Option<(String, Instant)>,
+}
+
+impl DeliveryState {
+    const UNDELIVERED: Self = Self { state: RecordState::Available, delivery_count: 0, lock: None };
+
+    fn is_finished(&self) -> bool {
+        matches!(self.state, RecordState::Acknowledged | RecordState::Archived)
+    }
+}
+
+impl SharePartitionHistory {
+    /// Every offset whose state is known, including the undelivered ones below `high_watermark`.
+    pub fn states(&self, high_watermark: i64) -> Vec<(Range<i64>, DeliveryState)> {
+        let (mut states, mut next) = (Vec::new(), self.start_offset);
+        for (offsets, state) in &self.ranges {
+            states.push((next..offsets.start, DeliveryState::UNDELIVERED));
+            states.push((offsets.clone(), state.clone()));
+            next = next.max(offsets.end);
+        }
+        states.push((next..high_watermark, DeliveryState::UNDELIVERED));
+        states.retain(|(offsets, _)| !offsets.is_empty());
+        states
+    }
+
+    /// The offsets from the start offset on that are neither acknowledged nor archived (KIP-1226).
+    pub fn lag(&self, high_watermark: i64) -> i64 {
+        let unfinished = self.states(high_watermark).into_iter().filter(|(_, state)| !state.is_finished());
+        unfinished.map(|(offsets, _)| offsets.end - offsets.start).sum()
+    }
+
+    /// Splits the range that spans `offset`, and returns how many ranges lie below it.
+    fn split_at(&mut self, offset: i64) -> usize {
+        let index = self.ranges.partition_point(|(offsets, _)| offsets.end <= offset);
+        let Some((offsets, state)) = self.ranges.get_mut(index).filter(|(offsets, _)| offsets.start < offset) else {
+            return index;
+        };
+        let below = (std::mem::replace(&mut offsets.start, offset)..offset, state.clone());
+        self.ranges.insert(index, below);
+        index + 1
+    }
+
+    fn apply(&mut self, transition: &ShareTransition, now: Instant) {
+        let mut offsets = transition.first_offset..transition.last_offset.saturating_add(1);
+        if offsets.is_empty() {
+            return;
+        }
+        let lock = transition.lock.map(|lock| (transition.member_id.clone(), now + lock));
+        let state = DeliveryState { state: transition.state, delivery_count: transition.delivery_count, lock };
+        let (mut first, mut end) = (self.split_at(offsets.start), self.split_at(offsets.end));
+        if let Some((before, _)) =
+            self.ranges[..first].last().filter(|(of, same)| of.end == offsets.start && *same == state)
+        {
+            (offsets.start, first) = (before.start, first - 1);
+        }
+        if let Some((after, _)) = self.ranges.get(end).filter(|(of, same)| of.start == offsets.end && *same == state) {
+            (offsets.end, end) = (after.end, end + 1);
+        }
+        self.ranges.drain(first..end);
+        self.ranges.insert(first, (offsets, state));
+    }
+
+    /// A leader may crash before it reports how a record ended. That record's state is then unknown.
+    fn set_start_offset(&mut self, offset: i64) {
+        self.start_offset = offset;
+        self.split_at(offset);
+        self.ranges.retain(|(offsets, state)| offsets.start >= offset || state.is_finished());
+    }
+}
+
+impl Shares {
+    pub fn partition(&self, group: &str, partition: &TopicPartition) -> Option<&SharePartitionHistory> {
+        self.partitions.get(self.index_of(group, partition)?)
+    }
+
+    pub fn process_of(&self, member_id: &str) -> Option<ProcessId> {
+        Some(self.members.iter().find(|member| member.id == member_id)?.process)
+    }
+
+    fn index_of(&self, group: &str, partition: &TopicPartition) -> Option<usize> {
+        self.partitions.iter().position(|known| known.group == group && known.partition == *partition)
+    }
+
+    fn led_by(&mut self, node: i32, group: &str, partition: &TopicPartition) -> Option<&mut SharePartitionHistory> {
+        let index = self.index_of(group, partition)?;
+        self.partitions.get_mut(index).filter(|known| known.leader == node)
+    }
+
+    pub(super) fn server_note(&mut self, node: i32, note: &Note, now: Instant) -> Option<()> {
+        match note {
+            Note::SharePartitionLoaded { group, partition, start_offset: start_offset @ 0.., .. } => {
+                self.load(node, group, partition, *start_offset);
+            }
+            Note::ShareTransition(change) => self.led_by(node, &change.group, &change.partition)?.apply(change, now),
+            Note::ShareStartOffset { group, partition, offset } => {
+                self.led_by(node, group, partition)?.set_start_offset(*offset);
+            }
+            Note::OffsetDeleted { group, partition } => _ = self.partitions.remove(self.index_of(group, partition)?),
+            Note::GroupStateChanged { group, state: GroupState::Dead, .. } => {
+                self.partitions.retain(|known| known.group != *group);
+            }
+            _ => {}
+        }
+        Some(())
+    }
+
+    fn load(&mut self, leader: i32, group: &str, partition: &TopicPartition, start_offset: i64) {
+        let Some(known) = self.index_of(group, partition).and_then(|index| self.partitions.get_mut(index)) else {
+            let (group, partition, ranges) = (group.to_owned(), partition.clone(), Vec::new());
+            return self.partitions.push(SharePartitionHistory { group, partition, start_offset, leader, ranges });
+        };
+        known.leader = leader;
+        known.set_start_offset(start_offset);
+        known.ranges.retain(|(offsets, _)| offsets.start < start_offset);
+    }
+
+    /// Only its heartbeats tell which process a member is: console tools, for one, all have the same `client.id`.
+    pub(super) fn client_event(&mut self, process: ProcessId, event: &Event) {
+        for request in event.effects().iter().filter_map(|effect| heartbeat(&effect.kind)) {
+            self.members.retain(|member| member.id != request.member_id);
+            if self.members.len() == MEMBERS_MAX {
+                self.members.remove(0);
+            }
+            self.members.push(ShareMember { id: request.member_id, group: request.group_id, process });
+        }
+    }
+
+    pub(super) fn summarize(&mut self) {
+        for SharePartitionHistory { ranges, start_offset, .. } in &mut self.partitions {
+            let finished = ranges.partition_point(|(offsets, _)| offsets.end <= *start_offset);
+            ranges.drain(..finished.saturating_sub(FINISHED_RANGES_MAX));
+        }
+    }
+}
+
+fn heartbeat(effect: &EffectKind) -> Option<ShareGroupHeartbeatRequest> {
+    let EffectKind::Send { chunks, .. } = effect else { return None };
+    let Slice::Bytes(frame) = chunks.first()? else { return None };
+    let frame =
+        Some(without_prefix(frame)).filter(|frame| frame.starts_with(&ApiKey::SHARE_GROUP_HEARTBEAT.0.to_be_bytes()));
+    RequestFrame::new(frame?).ok()?.read()
+}

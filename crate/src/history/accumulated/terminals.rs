@@ -1,0 +1,109 @@
+//! The records of console tools and real clients. Their calls are not visible, so they are tracked by notes.
+
+use super::sends::ProducerBatch;
+use super::{History, SendState, Sender};
+use crate::history::story::sent_bytes;
+use crate::node::{CallId, EffectKind, Input, Note, Observation, ProducerRecord};
+use crate::ordered::BTreeMap;
+use crate::sim::{Cause, Event, EventKind, ProcessId, WriteId};
+use crate::wire::RequestFrame;
+use crate::wire::frame::without_prefix;
+use crate::wire::messages::produce::ProduceRequest;
+
+/// The pending sends of the tool that runs in a terminal, and how many records it has received.
+#[derive(Debug, Clone, Default)]
+pub(super) struct TerminalHistory {
+    received: usize,
+    sends: BTreeMap<CallId, usize>,
+    last_call: Option<CallId>,
+    /// Each with the calls of its sends.
+    pub(super) batches: BTreeMap<u64, (ProducerBatch, Vec<CallId>)>,
+}
+
+impl History {
+    pub fn received_by_tool(&self, terminal: ProcessId) -> usize {
+        self.terminals.get(&terminal).map_or(0, |terminal| terminal.received)
+    }
+
+    pub(super) fn terminal_event(&mut self, process: ProcessId, event: &Event) {
+        let terminal = self.terminals.entry(process).or_default();
+        if matches!(event.what, EventKind::Handled { input: Input::Started, .. }) {
+            let pending: Vec<usize> = std::mem::take(terminal).sends.into_values().collect();
+            self.sends.set_pending_state(&pending, SendState::Abandoned);
+        }
+        for (index, effect) in (0..).zip(event.effects()) {
+            let EffectKind::Note(note) = &effect.kind else { continue };
+            match note {
+                Note::BatchCreated { batch, partition } => {
+                    let empty = ProducerBatch { partition: partition.clone(), sends: Vec::new() };
+                    terminal.batches.insert(*batch, (empty, Vec::new()));
+                }
+                Note::RecordBatched { call, batch } => {
+                    let Some((batch, calls)) = terminal.batches.get_mut(batch) else { continue };
+                    calls.push(*call);
+                    let record = ProducerRecord { topic: batch.partition.topic.clone(), ..ProducerRecord::default() };
+                    let id = *terminal.sends.entry(*call).or_insert_with(|| {
+                        // A real producer may retry a send that seemed complete.
+                        let earlier = (Some(*call) <= terminal.last_call).then(|| self.sends.observed(process, call.0));
+                        earlier
+                            .flatten()
+                            .map(|send| send.id)
+                            .unwrap_or_else(|| self.sends.add(None, &record, false, false))
+                    });
+                    terminal.last_call = terminal.last_call.max(Some(*call));
+                    self.sends.add_to_batch(id, batch);
+                }
+                Note::RequestSent { batches, .. } if !batches.is_empty() => {
+                    // A request's bytes are the effect after its note.
+                    let request = WriteId { ordinal: event.id.ordinal, effect: index + 1 };
+                    let acks_all = requested_acks(event, request.effect) == Some(-1);
+                    let batches: Vec<_> =
+                        batches.iter().filter_map(|batch| Some(terminal.batches.get(batch)?.0.clone())).collect();
+                    batches.iter().for_each(|batch| self.sends.update(&batch.sends, |send| send.acks_all = acks_all));
+                    self.sends.enter_network(request, batches);
+                }
+                Note::BatchCompleted { batch, .. }
+                | Note::BatchFailed { batch, .. }
+                | Note::BatchExpired { batch, .. } => {
+                    let Some((ProducerBatch { sends, .. }, calls)) = terminal.batches.remove(batch) else { continue };
+                    let is_ok = matches!(note, Note::BatchCompleted { .. });
+                    self.sends
+                        .set_pending_state(&sends, if is_ok { SendState::Acknowledged } else { SendState::Failed });
+                    calls.iter().for_each(|call| _ = terminal.sends.remove(call));
+                }
+                Note::Observed(Observation::Batch { client, batch, partition, records, .. }) => {
+                    let ids = terminal.batches.get(batch).map_or(&[][..], |(batch, _)| &batch.sends);
+                    for (id, record) in ids.iter().zip(records) {
+                        self.sends.observe(*id, process, *client, record);
+                    }
+                    let client = self.real_clients.entry(Sender::Real(process, *client)).or_default();
+                    let retries = records.iter().filter(|record| record.is_retry).count();
+                    client.retries += retries;
+                    client.records.meters.add(&partition.topic, event.at, (records.len() - retries) as u64);
+                }
+                Note::Observed(
+                    Observation::Fetched { client, partition, records, newest, .. }
+                    | Observation::Acquired { client, partition, records, newest },
+                ) if *records > 0 => {
+                    self.consumed += u64::from(*records);
+                    let client = self.real_clients.entry(Sender::Real(process, *client)).or_default();
+                    client.records.meters.add(&partition.topic, event.at, u64::from(*records));
+                    let older = client.records.older.entry(partition.topic.clone()).or_default();
+                    older.received += (*records as usize).saturating_sub(newest.len());
+                    newest.iter().for_each(|record| client.receive(record));
+                }
+                Note::RecordsPolled { records } => {
+                    self.consumed += u64::from(*records);
+                    terminal.received += *records as usize;
+                }
+                _ => {}
+            }
+        }
+    }
+}
+
+/// The `acks` of the Produce request that an effect sends.
+fn requested_acks(event: &Event, effect: u32) -> Option<i16> {
+    let bytes = sent_bytes(event, Cause { event: event.id, effect: Some(effect) })?;
+    Some(RequestFrame::new(without_prefix(&bytes)).ok()?.read::<ProduceRequest>()?.acks)
+}

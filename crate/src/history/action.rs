@@ -1,0 +1,119 @@
+//! What a reader can do to a run. Actions name their objects by meaning, never by event ordinal, so they can be replayed
+//! on another version of the engine.
+
+use serde::{Deserialize, Serialize};
+
+use crate::experiment::Control;
+pub use crate::experiment::Target;
+use crate::lab::Setting;
+use crate::node::Duration;
+use crate::sim::{FrameAction, Verb};
+
+/// One hour: longer than any run.
+pub(crate) const SPAN_US_MAX: u64 = 3_600_000_000;
+
+/// The most actions during one run.
+pub(crate) const JOURNAL_MAX: usize = 2_000;
+
+/// Six hours. Opening a link simulates everything up to its last action.
+pub(crate) const ACTION_US_MAX: i64 = 6 * 3_600_000_000;
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+// tsify cannot derive the type of an untagged variant.
+#[cfg_attr(
+    target_arch = "wasm32",
+    tsify(type = r#"{ kind: "knob"; name: string; value: string }
+        | { kind: "setting"; target: Target; key: string; value: string }
+        | { kind: "reconfigure"; client: string; key: string; value: string }
+        | { kind: "frame-fault"; frame: string; fault: FrameFaultKind; spanUs: number }
+        | { kind: "frame-error"; frame: string; code: number }
+        | { kind: "program"; client: string; text: string }
+        | Control"#)
+)]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum UserAction {
+    /// Chooses a knob's value, from the start.
+    Knob { name: String, value: String },
+    /// Sets a configuration key, from the start.
+    Setting { target: Target, key: String, value: String },
+    /// Sets a client's configuration key, from the position on.
+    Reconfigure { client: String, key: String, value: String },
+    /// Affects one frame: at the position if it is in flight, otherwise just after it was sent.
+    #[serde(rename_all = "camelCase")]
+    FrameFault { frame: String, fault: FrameFaultKind, span_us: u64 },
+    /// Makes a broker respond to one request with this error code, instead of handling it.
+    FrameError { frame: String, code: i16 },
+    /// Replaces the text of a client's Java program, from the start.
+    Program { client: String, text: String },
+    /// Direct control, at the position. From then on the run has no end.
+    #[serde(untagged)]
+    Control(Control),
+}
+
+/// A [`FrameAction`] without its span.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum FrameFaultKind {
+    Hold,
+    CutBefore,
+    CutAfter,
+    SendAgain,
+}
+
+impl FrameFaultKind {
+    pub(crate) fn named(name: &str) -> Option<FrameFaultKind> {
+        let verb = Verb::named(name)?;
+        [Self::Hold, Self::CutBefore, Self::CutAfter, Self::SendAgain].into_iter().find(|kind| kind.verb() == verb)
+    }
+
+    pub(crate) fn verb(self) -> Verb {
+        match self {
+            Self::Hold => Verb::Hold,
+            Self::CutBefore => Verb::CutBefore,
+            Self::CutAfter => Verb::CutAfter,
+            Self::SendAgain => Verb::SendAgain,
+        }
+    }
+
+    /// `None` if the span is longer than [`SPAN_US_MAX`].
+    pub(crate) fn action(self, span_us: u64) -> Option<FrameAction> {
+        (span_us <= SPAN_US_MAX).then(|| self.verb().on_frame(Duration::from_us(span_us)))?
+    }
+}
+
+/// A position that does not depend on ordinals.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub(crate) struct TimePosition {
+    /// Microseconds since t = 0.
+    pub us: i64,
+    /// How many events of that microsecond have happened.
+    pub events: usize,
+}
+
+/// An action and where it was taken. Knobs and settings have the default position.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Entry {
+    pub position: TimePosition,
+    pub action: UserAction,
+}
+
+impl Entry {
+    pub fn from_start(action: UserAction) -> Entry {
+        Entry { position: TimePosition::default(), action }
+    }
+}
+
+impl UserAction {
+    /// Whether it reruns the experiment, instead of acting at a position.
+    pub(crate) fn is_from_start(&self) -> bool {
+        matches!(self, UserAction::Knob { .. } | UserAction::Setting { .. } | UserAction::Program { .. })
+    }
+
+    pub(crate) fn client_setting(Setting { client, key, value }: Setting) -> UserAction {
+        UserAction::Setting { target: Target::Client { name: client }, key, value }
+    }
+}

@@ -1,0 +1,101 @@
+//! How each fault is shown. Its texts are in `www/src/messages/faults.ts`, by [`Verb`].
+//!
+//! A new fault can reuse the kinds and the status of a similar one. It then has that fault's colour and importance,
+//! with its own texts.
+
+use serde::{Serialize, Serializer};
+
+use super::kinds::{MarkKind, WhyKind};
+use super::status::Status;
+use crate::sim::{Fault, FrameAction, ProcessId, Verb};
+use crate::wire::ErrorCode;
+
+#[derive(Clone, Copy)]
+pub(crate) struct Appearance {
+    pub mark: MarkKind,
+    /// `None` for an action that ends a fault.
+    pub why: Option<WhyKind>,
+    /// The status of its process once that is down. `None` if the fault does not end the process.
+    pub status: Option<Status>,
+}
+
+impl Appearance {
+    pub fn of(fault: &Fault) -> Appearance {
+        let (mark, why, status) = match fault.verb() {
+            Verb::Kill => (MarkKind::Killed, Some(WhyKind::Killed), Some(Status::Crashed)),
+            Verb::Shutdown => (MarkKind::ShuttingDown, Some(WhyKind::ShutDown), Some(Status::ShutDown)),
+            Verb::PowerCut => (MarkKind::PowerCut, Some(WhyKind::PowerCut), Some(Status::PowerCut)),
+            Verb::DiskLost => (MarkKind::DiskLost, Some(WhyKind::DiskLost), Some(Status::DiskLost)),
+            Verb::Restart => (MarkKind::Started, None, None),
+            Verb::Pause if matches!(fault, Fault::Die { .. }) => (MarkKind::Dying, Some(WhyKind::Dying), None),
+            Verb::Pause => (MarkKind::Dying, Some(WhyKind::Paused), None),
+            Verb::Resume => (MarkKind::Continued, None, None),
+            Verb::LogDirFails => (MarkKind::LogDirFailed, Some(WhyKind::LogDirFailed), None),
+            Verb::Isolate | Verb::CutLink => (MarkKind::LinkCut, Some(WhyKind::LinkCut), None),
+            Verb::Heal => (MarkKind::LinkMended, None, None),
+            Verb::Hold => (MarkKind::Held, Some(WhyKind::Held), None),
+            Verb::CutBefore => (MarkKind::CutBefore, Some(WhyKind::Cut), None),
+            Verb::CutAfter => (MarkKind::CutAfter, Some(WhyKind::Cut), None),
+            Verb::SendAgain => (MarkKind::SentAgain, Some(WhyKind::SentAgain), None),
+            Verb::Error => (MarkKind::Refused, Some(WhyKind::RequestFailed), None),
+        };
+        Appearance { mark, why, status }
+    }
+}
+
+/// The two ends of the link that a fault affects.
+fn link_ends(fault: &Fault) -> Option<(ProcessId, ProcessId)> {
+    match *fault {
+        Fault::CutLink { between, .. } | Fault::MendLink { between, .. } => Some(between),
+        _ => None,
+    }
+}
+
+/// The process in whose lane a fault is shown: its own, or the first end of its link. `None` for a frame fault.
+pub(super) fn lane_process(fault: &Fault) -> Option<ProcessId> {
+    link_ends(fault).map(|(first, _)| first).or(fault.process())
+}
+
+/// A fault as a mark or a link shows it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct FaultEvent {
+    pub verb: Verb,
+    /// The span of a frame fault.
+    pub ms: Option<u64>,
+    /// An injected one.
+    pub error: Option<NamedError>,
+    /// The second end of a link, if it has a lane.
+    pub peer_lane: Option<usize>,
+}
+
+impl FaultEvent {
+    pub(crate) fn of(fault: &Fault, lane_of: impl Fn(ProcessId) -> Option<usize>) -> FaultEvent {
+        let (ms, error) = match fault {
+            Fault::Frame { action: FrameAction::Error(code), .. } => (None, Some(NamedError(*code))),
+            Fault::Frame { action, .. } => (Some(action.span().as_ms()), None),
+            _ => (None, None),
+        };
+        let peer_lane = link_ends(fault).and_then(|(_, second)| lane_of(second));
+        FaultEvent { verb: fault.verb(), ms, error, peer_lane }
+    }
+}
+
+/// An error code that is serialized as its name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[cfg_attr(target_arch = "wasm32", tsify(type = "string"))]
+pub(crate) struct NamedError(pub i16);
+
+impl NamedError {
+    pub fn name(self) -> &'static str {
+        ErrorCode(self.0).name()
+    }
+}
+
+impl Serialize for NamedError {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.name())
+    }
+}

@@ -1,0 +1,29 @@
+//! A run over time. In: an experiment and a reader's actions. Out: its events as rows, and its state at any position.
+//!
+//! Each part imports only from those above it.
+//!
+//! | part | contents |
+//! |---|---|
+//! | `unplayable`, `action` | a run's errors, and what a reader can do to it |
+//! | `payload`, `status`, `kinds`, `fault` | the vocabulary of records, processes, marks and faults |
+//! | `state` | what a lab holds now: groups, transactions, logs and the database |
+//! | `recording` | the events, with the keyframes and actions that replay them |
+//! | `story` | the events as rows: lanes, frames, marks and records |
+//! | `accumulated` | what only past events tell, such as the result of each send |
+//! | `run` | computes those three one event at a time, and has a position in them |
+//! | `observer` | the logs and the consumers' progress at one position |
+//! | `why` | the causes of a record's state |
+
+pub(crate) mod accumulated;
+pub(crate) mod action;
+pub(crate) mod fault;
+pub(crate) mod kinds;
+pub(crate) mod observer;
+pub(crate) mod payload;
+pub(crate) mod recording;
+pub(crate) mod run;
+pub(crate) mod state;
+pub(crate) mod status;
+pub(crate) mod story;
+pub(crate) mod unplayable;
+pub(crate) mod why;

@@ -1,0 +1,347 @@
+//! The logs as they are on the replicas' disks, and the outcome of each send.
+
+mod replica;
+
+pub(crate) use replica::{Decoded, Entry, ReplicaLog, decode, visit_records};
+
+use crate::config::topic_key;
+use crate::history::accumulated::{Append, History, Leadership, PartitionHistory, Send, SendState, TAIL_OFFSETS};
+use crate::history::state::servers;
+use crate::history::status::RecordMark;
+use crate::lab::Lab;
+use crate::metadata::PartitionRegistration;
+use crate::node::{TopicPartition, earliest};
+use crate::ordered::BTreeMap;
+use crate::sorting::SharedSort;
+
+/// Every partition of every topic that is not internal.
+pub(crate) struct Logs<'a> {
+    history: &'a History,
+    pub partitions: BTreeMap<TopicPartition, PartitionLog>,
+    /// Parallel to the history's recent sends.
+    presence: Vec<Presence>,
+    /// How many records of the recent sends are later copies.
+    duplicates: usize,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Presence {
+    /// Not acknowledged, or still in flight.
+    Absent,
+    /// The offset of its first copy.
+    InLog(i64),
+    /// Removed by retention or compaction, or with its topic.
+    Deleted,
+    Lost,
+}
+
+/// What the controller has committed about a partition.
+pub(crate) struct Metadata {
+    pub leadership: Leadership,
+    pub replicas: Vec<i32>,
+    /// During a reassignment.
+    pub adding: Vec<i32>,
+    pub removing: Vec<i32>,
+    pub last_known_elr: Vec<i32>,
+    pub min_isr: usize,
+}
+
+pub(crate) struct PartitionLog {
+    pub metadata: Metadata,
+    /// In the order of the assignment.
+    pub replicas: Vec<ReplicaLog>,
+    /// The replica that records are looked for in; see [`PartitionLog::read`].
+    reference: usize,
+    /// The last leader has lost data and has no successor yet, so any replica may still be elected.
+    is_undecided: bool,
+    /// Offsets before this one are shown only as a gap. It is 0 unless the history is summarized.
+    pub shown_from: i64,
+    /// One for each offset that was read of the reference log.
+    pub entries: Vec<Entry>,
+}
+
+/// The records of a log, without transaction markers.
+pub(crate) struct RecordCount {
+    pub in_log: usize,
+    /// By retention, compaction or DeleteRecords.
+    pub deleted: usize,
+}
+
+/// Counts of the records in all logs.
+#[derive(Default)]
+pub(crate) struct LogTotals {
+    /// Without transaction markers.
+    pub in_log: usize,
+    pub deleted: usize,
+    pub lost: usize,
+    pub lost_with_acks_all: usize,
+    pub duplicates: usize,
+}
+
+impl Metadata {
+    /// `None` if the partition does not exist.
+    pub fn read(lab: &Lab, history: &History, name: &TopicPartition) -> Option<Metadata> {
+        let images = servers(lab).filter_map(|(_, server)| Some((server.metadata()?, server.config())));
+        let newest = images.max_by_key(|(image, _)| image.end_offset);
+        let registration = newest.and_then(|(image, _)| image.topic(&name.topic)?.partitions.get(&name.partition));
+        // While every node is down or still replaying the metadata log, earlier events are more recent.
+        let known = history.partitions.get(name);
+        let is_current = |known: &PartitionHistory| newest.is_some_and(|(image, _)| image.end_offset > known.listed_at);
+        if registration.is_none() && known.is_some_and(is_current) {
+            return None;
+        }
+        let candidates =
+            known.and_then(|known| known.leadership.clone()).into_iter().chain(registration.map(leadership));
+        let mut leadership = candidates.max_by_key(|leadership| leadership.partition_epoch)?;
+        leadership.isr.shared_sort();
+        leadership.elr.shared_sort();
+        let replicas = match registration {
+            Some(registration) => registration.replicas.clone(),
+            None => known?.replicas.keys().copied().collect(),
+        };
+        let min_isr = newest.map_or(1, |(image, config)| {
+            image.topic_configs(&name.topic, config).get(topic_key!("min.insync.replicas" as i32))
+        });
+        let lists =
+            registration.map(|it| [&it.adding_replicas, &it.removing_replicas, &it.last_known_elr].map(Vec::clone));
+        let ([adding, removing, last_known_elr], min_isr) =
+            (lists.unwrap_or_default(), min_isr.try_into().unwrap_or(1));
+        Some(Metadata { leadership, replicas, adding, removing, last_known_elr, min_isr })
+    }
+}
+
+fn leadership(registration: &PartitionRegistration) -> Leadership {
+    Leadership {
+        leader: (registration.leader >= 0).then_some(registration.leader),
+        leader_epoch: registration.leader_epoch,
+        partition_epoch: registration.partition_epoch,
+        isr: registration.isr.clone(),
+        elr: registration.elr.clone(),
+    }
+}
+
+impl PartitionLog {
+    /// The reference log is the leader's. Without a leader it is the last leader's, or the longest if that one has lost
+    /// data.
+    fn read(lab: &Lab, history: &History, name: &TopicPartition, opened: Option<i64>) -> Option<PartitionLog> {
+        let (metadata, is_summarized) = (Metadata::read(lab, history, name)?, history.is_summarized);
+        let history = history.partitions.get(name)?;
+        let tail = if is_summarized { history.end - TAIL_OFFSETS } else { 0 };
+        let shown_from = opened.map_or(tail, |opened| opened.min(tail)).max(0);
+        // One offset more, so that a gap is never a single offset.
+        let read = |node: i32| ReplicaLog::read(lab, history, name, node, shown_from - 1);
+        let (current, last) = (&metadata.leadership, history.last_leader);
+        let elected = current.leader.filter(|_| last.is_none_or(|last| last.epoch < current.leader_epoch));
+        let leader = elected.or(last.filter(|last| !last.lost_data).map(|last| last.node));
+        let leaders_log = leader.filter(|leader| metadata.replicas.contains(leader)).and_then(read);
+        let followers = metadata.replicas.iter().filter(|node| Some(**node) != leader).filter_map(|node| {
+            leaders_log.as_ref().and_then(|log| log.prefix_on(lab, history, name, *node)).or_else(|| read(*node))
+        });
+        let mut replicas: Vec<_> = followers.collect();
+        if let Some(log) = leaders_log {
+            let index = metadata.replicas.iter().position(|node| *node == log.node).unwrap_or(0);
+            replicas.insert(index.min(replicas.len()), log);
+        }
+        let of_leader = replicas.iter().position(|replica| Some(replica.node) == leader);
+        let longest = || replicas.iter().enumerate().max_by_key(|(_, replica)| replica.end).map(|(index, _)| index);
+        let reference = of_leader.or_else(longest)?;
+        let entries = replicas.get(reference)?.entries(history);
+        Some(PartitionLog { metadata, replicas, reference, is_undecided: of_leader.is_none(), shown_from, entries })
+    }
+
+    pub fn reference(&self) -> &ReplicaLog {
+        &self.replicas[self.reference]
+    }
+
+    /// The entry of the reference log, if it has this offset from the leader of this epoch.
+    pub fn entry(&self, leader_epoch: i32, offset: i64) -> Option<&Entry> {
+        self.entry_at(offset).filter(|entry| entry.leader_epoch == leader_epoch)
+    }
+
+    pub fn entry_at(&self, offset: i64) -> Option<&Entry> {
+        self.entries.get(usize::try_from(offset - self.reference().read_from).ok()?)
+    }
+
+    /// Of the reference log, including the part that was not read.
+    pub fn count(&self, lab: &Lab, history: &PartitionHistory, name: &TopicPartition) -> RecordCount {
+        let no_record = [RecordMark::CommitMarker, RecordMark::AbortMarker, RecordMark::Compacted].map(Some);
+        let (log, read) = (self.reference(), self.entries.iter().filter(|entry| !no_record.contains(&entry.mark)));
+        let in_log = read.count() + log.unread_records(lab, history, name);
+        let removed_to = if history.is_compacted { log.end } else { log.start };
+        let kept = log.markers(history, 0..removed_to) + if history.is_compacted { in_log } else { 0 };
+        RecordCount { in_log, deleted: (removed_to as usize).saturating_sub(kept) }
+    }
+
+    /// Looks up one copy of a record in the reference log.
+    fn presence(&self, append: &Append) -> Presence {
+        let (Append { leader_epoch, offset, .. }, log) = (*append, self.reference());
+        match self.entry_at(offset) {
+            Some(entry) if entry.mark != Some(RecordMark::Compacted) => match entry.leader_epoch == leader_epoch {
+                true => Presence::InLog(offset),
+                false => Presence::Absent,
+            },
+            _ if !log.has_had(leader_epoch, offset) => Presence::Absent,
+            None if offset >= log.start => Presence::InLog(offset),
+            _ => Presence::Deleted,
+        }
+    }
+
+    /// The replicas in which a record counts as kept.
+    fn candidates(&self) -> &[ReplicaLog] {
+        if self.is_undecided { &self.replicas } else { std::slice::from_ref(self.reference()) }
+    }
+
+    /// The entries of any replica. Those that the reference log lacks are lost or diverged.
+    pub fn entries_of(&self, logs: &Logs<'_>, replica: &ReplicaLog, history: &PartitionHistory) -> Vec<Entry> {
+        if replica.is_prefix || replica.node == self.reference().node {
+            return self.entries[..self.entries.partition_point(|entry| entry.offset < replica.end)].to_vec();
+        }
+        let mut entries = replica.entries(history);
+        for entry in entries.iter_mut().filter(|entry| entry.mark != Some(RecordMark::Compacted)) {
+            let Entry { leader_epoch, offset, .. } = *entry;
+            let was_acknowledged =
+                || history.epochs.get(&leader_epoch).is_some_and(|of| of.acknowledged.contains(offset));
+            entry.mark = match self.entry(leader_epoch, offset) {
+                Some(same) if same.mark != Some(RecordMark::Compacted) => same.mark,
+                _ if self.is_undecided || self.reference().has_had(leader_epoch, offset) => entry.mark,
+                _ if entry.send.is_some_and(|send| logs.is_lost(send)) || was_acknowledged() => Some(RecordMark::Lost),
+                _ => Some(RecordMark::Diverged),
+            };
+        }
+        entries
+    }
+}
+
+impl<'a> Logs<'a> {
+    /// `opened` is an offset from which a log is read even if the history is summarized.
+    pub fn read(lab: &Lab, history: &'a History, opened: Option<&(TopicPartition, i64)>) -> Logs<'a> {
+        let read = |name: &TopicPartition| {
+            let opened = opened.filter(|(of, _)| of == name).map(|(_, offset)| *offset);
+            Some((name.clone(), PartitionLog::read(lab, history, name, opened)?))
+        };
+        let partitions = history.partitions.keys().filter_map(read).collect();
+        let mut logs = Logs { history, partitions, presence: Vec::new(), duplicates: 0 };
+        logs.presence = history.sends.recent().iter().map(|send| logs.find(send)).collect();
+        logs.mark_duplicates();
+        logs.mark_reordered_and_written();
+        logs
+    }
+
+    fn log_of(&self, send: &Send) -> Option<&PartitionLog> {
+        self.partitions.get(send.partition.as_ref()?).filter(|_| !send.is_obsolete)
+    }
+
+    fn find(&self, send: &Send) -> Presence {
+        let is_lost = send.state == SendState::Acknowledged && !send.in_network;
+        let missing = if is_lost { Presence::Lost } else { Presence::Absent };
+        let Some(log) = self.log_of(send) else {
+            return match send.appends.is_empty() {
+                // Internal topics are not tracked.
+                true if send.topic.starts_with("__") => Presence::Absent,
+                true => missing,
+                false => Presence::Deleted,
+            };
+        };
+        let copies = || send.appends.iter().map(|append| log.presence(append));
+        let in_other_replica = || {
+            let is_kept = |of: &&Append| log.candidates().iter().any(|log| log.has_had(of.leader_epoch, of.offset));
+            send.appends.iter().find(is_kept).filter(|_| log.is_undecided).map(|of| Presence::InLog(of.offset))
+        };
+        let in_log = copies().find(|copy| matches!(copy, Presence::InLog(_)));
+        in_log.or_else(|| copies().find(|copy| *copy == Presence::Deleted)).or_else(in_other_replica).unwrap_or(missing)
+    }
+
+    /// A record is a duplicate if its topic has an earlier copy, not counting open and aborted transactions.
+    fn mark_duplicates(&mut self) {
+        let sends = &self.history.sends;
+        if sends.recent().iter().all(|send| send.appends.len() < 2 && send.original == send.id) {
+            return;
+        }
+        let mut copies = Vec::new();
+        // Parallel to the recent sends: the earliest copy of each original.
+        let mut first: Vec<Option<&Append>> = vec![None; sends.recent().len()];
+        for (index, send) in sends.recent().iter().enumerate() {
+            let Some(log) = self.log_of(send) else { continue };
+            let original =
+                if send.original == send.id { index } else { sends.index_of(send.original).unwrap_or(index) };
+            for append in &send.appends {
+                let has_mark = log.entry_at(append.offset).is_some_and(|entry| entry.mark.is_some());
+                if matches!(log.presence(append), Presence::InLog(_)) && !has_mark {
+                    first[original] = earliest(&[first[original], Some(append)]);
+                    copies.push((original, send, append));
+                }
+            }
+        }
+        for (_, send, append) in copies.into_iter().filter(|(original, _, append)| first[*original] < Some(*append)) {
+            self.duplicates += 1;
+            let log = send.partition.as_ref().and_then(|partition| self.partitions.get_mut(partition));
+            let entries = log.map_or(&mut [][..], |log| &mut log.entries);
+            if let Ok(index) = entries.binary_search_by_key(&append.offset, |entry| entry.offset) {
+                entries[index].mark = Some(RecordMark::Duplicate);
+            }
+        }
+    }
+
+    fn mark_reordered_and_written(&mut self) {
+        for log in self.partitions.values_mut() {
+            // By client: its latest send so far in this log.
+            let mut latest = BTreeMap::new();
+            for entry in &mut log.entries {
+                let Some(send) = entry.send.and_then(|id| self.history.sends.get(id)) else { continue };
+                let Some(latest) = send.sender.map(|sender| latest.entry(sender).or_insert(0)) else { continue };
+                let order = send.observed_id.unwrap_or(send.id as u64);
+                let reordered = (order < *latest).then_some(RecordMark::Reordered);
+                let written =
+                    (send.state == SendState::Failed && !send.is_extra_attempt).then_some(RecordMark::Written);
+                entry.mark = entry.mark.or(written).or(reordered);
+                *latest = order.max(*latest);
+            }
+        }
+    }
+
+    /// The entries that were read of all reference logs, by partition and offset.
+    pub fn entries(&self) -> impl Iterator<Item = &Entry> {
+        self.partitions.values().flat_map(|log| &log.entries)
+    }
+
+    /// `None` for a send that is only counted.
+    pub fn presence(&self, send: usize) -> Option<Presence> {
+        self.presence.get(self.history.sends.index_of(send)?).copied()
+    }
+
+    pub fn is_lost(&self, send: usize) -> bool {
+        self.presence(send) == Some(Presence::Lost)
+    }
+
+    pub fn is_in_log(&self, send: usize) -> bool {
+        matches!(self.presence(send), Some(Presence::InLog(_)))
+    }
+
+    /// Including the sends that are only counted, and the parts of the logs that were not read.
+    pub fn totals(&self, lab: &Lab) -> LogTotals {
+        let (lost, lost_with_acks_all) = self.history.sends.never_appended;
+        let mut totals = LogTotals { in_log: 0, deleted: 0, lost, lost_with_acks_all, duplicates: self.duplicates };
+        for (send, _) in self.history.sends.recent().iter().zip(&self.presence).filter(|(_, is)| **is == Presence::Lost)
+        {
+            totals.lost += 1;
+            totals.lost_with_acks_all += usize::from(send.acks_all);
+        }
+        for (name, log) in &self.partitions {
+            let (Some(history), reference) = (self.history.partitions.get(name), log.reference()) else { continue };
+            let count = log.count(lab, history, name);
+            totals.in_log += count.in_log;
+            totals.deleted += count.deleted;
+            for (epoch, offsets) in &history.epochs {
+                // A log loses an epoch's records from the end.
+                let kept =
+                    log.candidates().iter().flat_map(|log| log.ranges_of(*epoch)).filter(|range| !range.is_empty());
+                let missing = kept.map(|range| range.end).max().unwrap_or(0)..i64::MAX;
+                totals.lost += offsets.acknowledged.count(missing.clone());
+                totals.lost_with_acks_all += offsets.acknowledged_by_all.count(missing);
+                let in_log = reference.ranges_of(*epoch).map(|range| range.start.max(reference.start)..range.end);
+                totals.duplicates += in_log.map(|range| offsets.duplicates.count(range)).sum::<usize>();
+            }
+        }
+        totals
+    }
+}

@@ -1,0 +1,235 @@
+//! One replica's log as it is on its disk. Of a summarized run, only the end is read.
+
+use std::ops::Range;
+
+use bytes::Bytes;
+
+use crate::history::accumulated::{PartitionHistory, ReplicaHistory};
+use crate::history::state::{batches_from, segments, servers};
+use crate::history::status::RecordMark;
+use crate::lab::Lab;
+use crate::node::TopicPartition;
+use crate::ordered::BTreeMap;
+use crate::record::{Batch, EndTransactionMarker, Record};
+use crate::sim::ProcessState;
+
+/// The most that one batch is decompressed to.
+const DECOMPRESSED_BYTES_MAX: usize = 64 << 20;
+
+pub(crate) struct ReplicaLog {
+    pub node: i32,
+    pub start: i64,
+    pub end: i64,
+    pub high_watermark: i64,
+    /// The first offset that was read. It is `start` unless the history is summarized.
+    pub read_from: i64,
+    /// From `read_from` on.
+    pub batches: Vec<Batch<Bytes>>,
+    /// Whether it is the leader's log up to some offset, and was therefore not read from its own disk.
+    pub(super) is_prefix: bool,
+    history: ReplicaHistory,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Entry {
+    pub offset: i64,
+    /// −1 for a compacted offset that the replica never had.
+    pub leader_epoch: i32,
+    /// `None` for a transaction marker, a compacted offset, or a raw client's record.
+    pub send: Option<usize>,
+    pub mark: Option<RecordMark>,
+}
+
+/// A record's offset, key and value.
+pub(crate) type Decoded = (i64, Option<Bytes>, Option<Bytes>);
+
+/// Visits none of a control batch, or of one that cannot be read.
+pub(crate) fn visit_records(batch: &Batch<Bytes>, visit: &mut dyn FnMut(Record<'_>)) {
+    if let Some(bytes) = batch.decompressed_records(DECOMPRESSED_BYTES_MAX).ok().filter(|_| !batch.is_control_batch()) {
+        batch.records_in(&bytes).map_while(Result::ok).for_each(visit);
+    }
+}
+
+/// The records that [`visit_records`] visits.
+pub(crate) fn decode(batch: &Batch<Bytes>) -> Vec<Decoded> {
+    let (mut records, copy) = (Vec::new(), Bytes::copy_from_slice);
+    visit_records(batch, &mut |record| records.push((record.offset, record.key.map(copy), record.value.map(copy))));
+    records
+}
+
+/// The offsets of a batch's records, if compaction has removed any.
+fn remaining_offsets(batch: &Batch<Bytes>) -> Option<Vec<i64>> {
+    let is_compacted = batch.record_count() <= batch.last_offset_delta();
+    is_compacted.then(|| decode(batch).into_iter().map(|(offset, ..)| offset).collect())
+}
+
+impl ReplicaLog {
+    /// Reads at least the batches from `offset` on.
+    pub fn read(
+        lab: &Lab,
+        history: &PartitionHistory,
+        name: &TopicPartition,
+        node: i32,
+        offset: i64,
+    ) -> Option<ReplicaLog> {
+        let (_, server) = servers(lab).find(|(id, _)| *id == node)?;
+        let history = history.replicas.get(&node).cloned().unwrap_or_default();
+        let segments = segments(server, &name.topic, name.partition);
+        let first = segments.first().map_or(0, |segment| segment.base_offset);
+        let last = segments.last().map_or(0, |segment| segment.base_offset);
+        let mut batches: Vec<_> = batches_from(&segments, offset).collect();
+        let end = batches.last().map_or(last, Batch::next_offset).max(last);
+        // A crashed server still has its last state. One that has shut down or is starting has none.
+        let open = server.partition_ends(&name.topic, name.partition).filter(|ends| ends.active_segment.is_some());
+        let (start, high_watermark) = match open {
+            Some(ends) => (ends.log_start_offset, ends.high_watermark),
+            None => (history.start, history.high_watermark),
+        };
+        let start = start.clamp(first, end);
+        let wanted = offset.clamp(start, end);
+        batches.retain(|batch| batch.next_offset() > wanted);
+        let read_from = batches.first().map_or(wanted, |batch| batch.base_offset().clamp(start, wanted));
+        let high_watermark = high_watermark.clamp(start, end);
+        Some(ReplicaLog { node, start, end, high_watermark, read_from, batches, is_prefix: false, history })
+    }
+
+    /// The records that a `read_committed` consumer gets from a running leader.
+    pub fn read_committed(lab: &Lab, name: &TopicPartition, node: i32) -> Option<Vec<Decoded>> {
+        let history = PartitionHistory::default();
+        let log = ReplicaLog::read(lab, &history, name, node, 0)?;
+        let (entries, end) = (log.entries(&history), log.last_stable_offset());
+        let is_aborted =
+            |offset: i64| entries.get((offset - log.read_from) as usize).is_some_and(|it| it.mark.is_some());
+        Some(log.records().filter(|(offset, ..)| *offset < end && !is_aborted(*offset)).collect())
+    }
+
+    /// The log of a running follower, if it is this log up to some offset.
+    pub(super) fn prefix_on(
+        &self,
+        lab: &Lab,
+        history: &PartitionHistory,
+        name: &TopicPartition,
+        node: i32,
+    ) -> Option<ReplicaLog> {
+        let process =
+            lab.servers().get(&node).filter(|process| lab.world().state(**process) == ProcessState::Running)?;
+        let ends = lab.world().machine(*process)?.as_server()?.partition_ends(&name.topic, name.partition)?;
+        let (start, end, own) = (ends.log_start_offset, ends.log_end_offset, history.replicas.get(&node)?);
+        let is_prefix = ends.active_segment.is_some()
+            && !history.is_compacted
+            && start == self.start
+            && (self.read_from..=self.end).contains(&end)
+            && own.agrees_with(&self.history, end);
+        is_prefix.then(|| ReplicaLog {
+            node,
+            start,
+            end,
+            high_watermark: ends.high_watermark.clamp(start, end),
+            read_from: self.read_from,
+            batches: self.batches[..self.batches.partition_point(|batch| batch.next_offset() <= end)].to_vec(),
+            is_prefix,
+            history: own.clone(),
+        })
+    }
+
+    pub fn batch_at(&self, offset: i64) -> Option<&Batch<Bytes>> {
+        let batch = self.batches.get(self.batches.partition_point(|batch| batch.next_offset() <= offset))?;
+        (offset >= batch.base_offset().max(self.start)).then_some(batch)
+    }
+
+    pub fn records(&self) -> impl Iterator<Item = Decoded> {
+        self.batches.iter().flat_map(decode).filter(|(offset, ..)| *offset >= self.start)
+    }
+
+    /// The offsets that it has, or has had and deleted, from the leader of this epoch.
+    pub(super) fn ranges_of(&self, leader_epoch: i32) -> impl Iterator<Item = Range<i64>> {
+        self.history.ranges_of(leader_epoch, self.end)
+    }
+
+    /// Whether it has, or has had and deleted, what the leader of this epoch wrote at this offset.
+    pub(super) fn has_had(&self, leader_epoch: i32, offset: i64) -> bool {
+        self.ranges_of(leader_epoch).any(|range| range.contains(&offset))
+    }
+
+    /// One for each offset that was read, with the marks that come from transactions and compaction.
+    pub fn entries(&self, history: &PartitionHistory) -> Vec<Entry> {
+        let compacted = |offset| Entry {
+            offset,
+            leader_epoch: self.history.epoch_at(offset).unwrap_or(-1),
+            send: None,
+            mark: Some(RecordMark::Compacted),
+        };
+        let (mut entries, mut next) = (Vec::new(), self.end);
+        // By producer id: whether its next marker is a commit.
+        let mut commits = BTreeMap::new();
+        for batch in self.batches.iter().rev() {
+            entries.extend((batch.next_offset()..next).rev().map(compacted));
+            let mark = if batch.is_control_batch() {
+                let is_commit = EndTransactionMarker::of(batch).is_some_and(|marker| marker.committed);
+                commits.insert(batch.producer_id(), is_commit);
+                Some(if is_commit { RecordMark::CommitMarker } else { RecordMark::AbortMarker })
+            } else {
+                match commits.get(&batch.producer_id()) {
+                    None if batch.is_transactional() => Some(RecordMark::Open),
+                    Some(false) if batch.is_transactional() => Some(RecordMark::Aborted),
+                    _ => None,
+                }
+            };
+            let (leader_epoch, remaining) = (batch.partition_leader_epoch(), remaining_offsets(batch));
+            next = batch.base_offset().max(self.read_from);
+            entries.extend((next..batch.next_offset()).rev().map(|offset| {
+                if remaining.as_ref().is_some_and(|remaining| remaining.binary_search(&offset).is_err()) {
+                    return compacted(offset);
+                }
+                let send = history.send_at(leader_epoch, offset).filter(|_| !batch.is_control_batch());
+                Entry { offset, leader_epoch, send, mark }
+            }));
+        }
+        entries.extend((self.read_from..next).rev().map(compacted));
+        entries.reverse();
+        entries
+    }
+
+    /// How many records it has before `read_from`, without transaction markers. Only a compacted log is read for this.
+    pub(super) fn unread_records(&self, lab: &Lab, history: &PartitionHistory, name: &TopicPartition) -> usize {
+        let (mut from, mut records) = (self.start, 0);
+        if history.is_compacted
+            && from < self.read_from
+            && let Some((_, server)) = servers(lab).find(|(id, _)| *id == self.node)
+        {
+            let segments = segments(server, &name.topic, name.partition);
+            // The active segment is never compacted.
+            let (active, closed) = segments.split_last().map_or((0, &[][..]), |(last, rest)| (last.base_offset, rest));
+            from = active.clamp(self.start, self.read_from);
+            for batch in batches_from(closed, self.start).take_while(|batch| batch.base_offset() < from) {
+                records += match batch.base_offset() < self.start || batch.is_control_batch() {
+                    true => decode(&batch).iter().filter(|(offset, ..)| *offset >= self.start).count(),
+                    false => usize::try_from(batch.record_count()).unwrap_or(0),
+                };
+            }
+        }
+        (records + (self.read_from - from) as usize).saturating_sub(self.markers(history, from..self.read_from))
+    }
+
+    /// How many transaction markers it has, or has had and deleted, at these offsets.
+    pub(super) fn markers(&self, history: &PartitionHistory, Range { start, end }: Range<i64>) -> usize {
+        let counts = history.epochs.iter().flat_map(|(epoch, offsets)| {
+            self.ranges_of(*epoch).map(move |range| offsets.markers.count(range.start.max(start)..range.end.min(end)))
+        });
+        counts.sum()
+    }
+
+    /// The first offset of the oldest transaction that has no marker below the high watermark, among the batches read.
+    pub fn last_stable_offset(&self) -> i64 {
+        let mut open = BTreeMap::new();
+        let replicated = self.batches.iter().take_while(|batch| batch.base_offset() < self.high_watermark);
+        for batch in replicated.filter(|batch| batch.is_transactional()) {
+            if batch.is_control_batch() {
+                open.remove(&batch.producer_id());
+            } else {
+                open.entry(batch.producer_id()).or_insert(batch.base_offset());
+            }
+        }
+        open.into_values().min().unwrap_or(self.high_watermark).max(self.start)
+    }
+}

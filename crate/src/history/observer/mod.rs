@@ -1,0 +1,129 @@
+//! The observable state at one position of a run. Scenes and narration expressions both read it here, so they agree.
+//!
+//! | file | contents |
+//! |---|---|
+//! | `logs` | the replicas' logs, and which records are lost, duplicated, reordered or aborted |
+//! | `consumption` | which records are processed, repeated or skipped |
+//! | `idle` | why a consumer has nothing to read |
+
+pub(crate) mod consumption;
+mod idle;
+pub(crate) mod logs;
+
+use std::cell::OnceCell;
+
+use self::logs::Logs;
+use super::accumulated::{History, Missed};
+use super::run::Snapshot;
+use super::state::GroupView;
+use super::status::Status;
+use crate::node::{FetchedBatch, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::sim::ProcessState;
+
+/// Reads logs and groups on first use.
+pub(crate) struct Observer<'a> {
+    pub snapshot: Snapshot<'a>,
+    pub history: &'a History,
+    /// An offset from which a log is read even if the history is summarized.
+    pub opened: Option<(TopicPartition, i64)>,
+    logs: OnceCell<Logs<'a>>,
+    groups: OnceCell<Vec<GroupView>>,
+    batches: OnceCell<Vec<FetchedBatch>>,
+    /// By client.
+    missed: OnceCell<Vec<Vec<Missed>>>,
+}
+
+impl<'a> Observer<'a> {
+    pub fn new(snapshot: Snapshot<'a>) -> Observer<'a> {
+        let (logs, groups, batches, missed) = Default::default();
+        Observer { snapshot, history: snapshot.history, opened: None, logs, groups, batches, missed }
+    }
+
+    pub fn logs(&self) -> &Logs<'a> {
+        self.logs.get_or_init(|| Logs::read(self.snapshot.lab, self.history, self.opened.as_ref()))
+    }
+
+    /// `None` if only their ends are read.
+    pub fn whole_logs(&self) -> Option<&Logs<'a>> {
+        (!self.history.is_summarized).then(|| self.logs())
+    }
+
+    /// Those of every partition's leader. `None` if only the logs' ends are read.
+    pub fn leader_batches(&self) -> Option<&[FetchedBatch]> {
+        let logs = self.whole_logs()?;
+        Some(self.batches.get_or_init(|| {
+            let all = logs.partitions.iter().flat_map(|(partition, log)| {
+                let batches = log.reference().batches.iter();
+                batches.map(|batch| FetchedBatch { partition: partition.clone(), bytes: batch.bytes().clone() })
+            });
+            all.collect()
+        }))
+    }
+
+    pub fn groups(&self) -> &[GroupView] {
+        self.groups.get_or_init(|| self.history.groups(self.snapshot.lab))
+    }
+
+    pub fn group(&self, id: &str) -> Option<&GroupView> {
+        self.groups().iter().find(|group| group.id == id)
+    }
+
+    /// A client's current settings.
+    pub fn config(&self, client: usize) -> BTreeMap<String, String> {
+        let lab = self.snapshot.lab;
+        lab.experiment().clients.get(client).map(|client| lab.config_of(client)).unwrap_or_default()
+    }
+
+    pub fn node_status(&self, node: i32) -> Option<Status> {
+        let (world, process) = (self.snapshot.lab.world(), *self.snapshot.lab.servers().get(&node)?);
+        let last_run = world.runs(process).last();
+        Some(match world.state(process) {
+            ProcessState::Running if last_run.is_some_and(|last_run| last_run.serving_at.is_some()) => Status::Running,
+            ProcessState::Running | ProcessState::Booting => Status::Starting,
+            ProcessState::Stopped => Status::Paused,
+            // The process exited with an error.
+            ProcessState::Down if last_run.is_some_and(|last_run| last_run.exit_code.is_some_and(|code| code != 0)) => {
+                Status::Crashed
+            }
+            ProcessState::Down => self.history.went_down.get(&process).copied().unwrap_or(Status::Crashed),
+        })
+    }
+
+    /// How a node last went down, if it has served again since.
+    pub fn recovered_from(&self, node: i32) -> Option<Status> {
+        let process = self.snapshot.lab.servers().get(&node)?;
+        let has_restarted = self.snapshot.lab.world().runs(*process).len() > 1;
+        let serves = matches!(self.node_status(node)?, Status::Running | Status::Paused);
+        self.history.went_down.get(process).copied().filter(|_| has_restarted && serves)
+    }
+
+    pub fn client_status(&self, client: usize) -> Status {
+        let lab = self.snapshot.lab;
+        let process = lab.clients().get(client).filter(|process| !lab.world().runs(**process).is_empty());
+        if process.is_none() && lab.programs().is_started_by_program(client) {
+            return Status::Idle;
+        }
+        let is_down =
+            lab.clients().get(client).is_some_and(|process| lab.world().state(*process) == ProcessState::Down);
+        // A run ends with its programs, so before the kill if the last of them ends with `crash`.
+        let is_down = is_down || (lab.programs().ended() && lab.programs().is_down(client));
+        match self.history.clients.get(client) {
+            Some(history) if history.is_closed => Status::Closed,
+            _ if is_down => Status::Crashed,
+            Some(history) if history.is_active => Status::Running,
+            _ => Status::Idle,
+        }
+    }
+
+    /// The leader of the metadata quorum, unless it is down.
+    pub fn active_controller(&self) -> Option<i32> {
+        self.history.quorum.1.filter(|node| self.is_up(*node))
+    }
+
+    pub fn is_up(&self, node: i32) -> bool {
+        let lab = self.snapshot.lab;
+        let state = lab.servers().get(&node).map(|process| lab.world().state(*process));
+        matches!(state, Some(ProcessState::Running | ProcessState::Stopped))
+    }
+}

@@ -1,0 +1,145 @@
+//! How a key, a value or a header's value is shown. Kafka does not store its type, so that is guessed from the bytes.
+
+use std::fmt::Write;
+
+use serde::Serialize;
+
+/// The magic byte 0 and a schema id, in the wire format of Confluent's Schema Registry.
+const SCHEMA_PREFIX_BYTES: usize = 5;
+/// Registries count up from 1. A larger number is more likely other data.
+const SCHEMA_ID_MAX: u32 = 1 << 24;
+/// Eight bytes that would be a larger integer are tried as a double. Timestamps in microseconds are below it.
+const INTEGER_MAX: u64 = 1 << 56;
+/// Outside this range, a double is more likely other data.
+const DOUBLE_MAGNITUDES: std::ops::Range<f64> = 1e-9..1e15;
+
+/// Keys and values are cut to this many characters.
+const TEXT_CHARS_MAX: usize = 40;
+const TEXT_BYTES_MAX: usize = 4 * (TEXT_CHARS_MAX + 1);
+/// JSON objects often differ only in a later field, which the page selects as their label.
+const JSON_BYTES_MAX: usize = 160;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum PayloadFormat {
+    Text,
+    /// Big-endian, as Kafka's serializers write them; likewise the next two.
+    Int32,
+    Int64,
+    Double,
+    Hex,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Payload {
+    pub format: PayloadFormat,
+    /// Of the bytes after the schema id.
+    pub text: String,
+    /// What comes before the text on one line: a schema id, as in `#7 0x0c6f`, or nothing.
+    pub prefix: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub schema_id: Option<u32>,
+    pub bytes: usize,
+    /// Whether `text` has only the first bytes.
+    pub is_cut: bool,
+}
+
+/// `None` unless the first `bytes_max` bytes are UTF-8 without control characters, other than those of a terminal's text.
+pub(crate) fn as_text(bytes: &[u8], bytes_max: usize) -> Option<&str> {
+    let start = &bytes[..bytes.len().min(bytes_max)];
+    let text = match std::str::from_utf8(start) {
+        Ok(text) => text,
+        Err(error) if error.error_len().is_none() && start.len() < bytes.len() => {
+            std::str::from_utf8(&start[..error.valid_up_to()]).ok()?
+        }
+        Err(_) => return None,
+    };
+    text.bytes().all(|byte| !byte.is_ascii_control() || b"\t\n\r\x1b".contains(&byte)).then_some(text)
+}
+
+fn as_number(bytes: &[u8]) -> Option<(PayloadFormat, String)> {
+    if let Ok(bytes) = bytes.try_into() {
+        return Some((PayloadFormat::Int32, i32::from_be_bytes(bytes).to_string()));
+    }
+    let bytes = bytes.try_into().ok()?;
+    let (integer, double) = (i64::from_be_bytes(bytes), f64::from_be_bytes(bytes));
+    if integer.unsigned_abs() < INTEGER_MAX {
+        return Some((PayloadFormat::Int64, integer.to_string()));
+    }
+    DOUBLE_MAGNITUDES.contains(&double.abs()).then(|| (PayloadFormat::Double, double.to_string()))
+}
+
+fn schema_id(bytes: &[u8]) -> Option<u32> {
+    let [0, id @ ..] = *bytes.first_chunk::<SCHEMA_PREFIX_BYTES>()? else { return None };
+    Some(u32::from_be_bytes(id)).filter(|id| (1..SCHEMA_ID_MAX).contains(id))
+}
+
+impl Payload {
+    /// The text stands for at most `bytes_max` bytes.
+    pub fn new(bytes: &[u8], bytes_max: usize) -> Payload {
+        if let Some((format, text)) = as_number(bytes).filter(|_| as_text(bytes, bytes_max).is_none()) {
+            return Payload { format, text, prefix: String::new(), schema_id: None, bytes: bytes.len(), is_cut: false };
+        }
+        let schema_id = schema_id(bytes);
+        let body = &bytes[schema_id.map_or(0, |_| SCHEMA_PREFIX_BYTES)..];
+        let (format, text) = match as_text(body, bytes_max) {
+            Some(text) => (PayloadFormat::Text, text.to_owned()),
+            None => {
+                let mut hex = String::from("0x");
+                body.iter().take(bytes_max).for_each(|byte| _ = write!(hex, "{byte:02x}"));
+                (PayloadFormat::Hex, hex)
+            }
+        };
+        let prefix = schema_id.map(|id| format!("#{id} ")).unwrap_or_default();
+        Payload { format, text, prefix, schema_id, bytes: bytes.len(), is_cut: body.len() > bytes_max }
+    }
+
+    pub fn into_label(mut self) -> String {
+        self.text.insert_str(0, &self.prefix);
+        self.text
+    }
+}
+
+/// A key or value for display: without the dots that a `size` pads it with, and cut if it is long. Binary data is a
+/// number or hex.
+pub(crate) fn display_text(bytes: &[u8]) -> String {
+    let padding = bytes.iter().rev().take_while(|byte| **byte == b'.').count();
+    // One dot ends a sentence.
+    let end = if padding > 1 && padding < bytes.len() { bytes.len() - padding } else { bytes.len() };
+    let is_text = as_text(bytes, TEXT_BYTES_MAX).is_some();
+    let text = Payload::new(if is_text { &bytes[..end] } else { bytes }, TEXT_BYTES_MAX).into_label();
+    match text.chars().count() > TEXT_CHARS_MAX {
+        true => text.chars().take(TEXT_CHARS_MAX - 1).chain(['…']).collect(),
+        false => text,
+    }
+}
+
+/// As [`display_text`] for a record's value in the picture, with more of a JSON object.
+pub(crate) fn value_text(bytes: &[u8]) -> String {
+    match as_text(bytes, JSON_BYTES_MAX).filter(|text| text.starts_with('{') && !bytes.ends_with(b"..")) {
+        Some(text) if text.len() < bytes.len() => format!("{text}…"),
+        Some(text) => text.to_owned(),
+        None => display_text(bytes),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn bytes_are_shown_as_text_a_number_or_hex() {
+        let label = |bytes: &[u8]| Payload::new(bytes, 7).into_label();
+        assert_eq!(label("茶\n".as_bytes()), "茶\n");
+        assert_eq!(label("茶茶茶".as_bytes()), "茶茶");
+        assert_eq!(label(&(-2_i32).to_be_bytes()), "-2");
+        assert_eq!(label(&1_767_225_600_000_i64.to_be_bytes()), "1767225600000");
+        assert_eq!(label(&19.99_f64.to_be_bytes()), "19.99");
+        assert_eq!(label(b"\0\0\0\0\x07\x06tea"), "#7 0x06746561");
+        assert_eq!(label(b"\0\0\0\0\x07{}"), "#7 {}");
+        assert_eq!(label(&[0; 9]), "0x00000000000000");
+    }
+}

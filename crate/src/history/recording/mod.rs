@@ -1,0 +1,398 @@
+//! The events of one history, with the keyframes and actions that replay it, and a position in it.
+//!
+//! An action discards everything after the position, so there are no branches. The oldest events can be discarded too.
+
+mod keyframes;
+
+use std::cell::OnceCell;
+use std::collections::VecDeque;
+
+use self::keyframes::{Keyframes, State};
+use crate::lab::{Action, Lab};
+use crate::node::{EventId, Instant};
+use crate::runner::{ProcessedRecord, ProgramNote};
+use crate::sim::{Event, Events, NoTrace, ReplayDiverged, Replayable, Trace};
+
+/// A replay compares its state hash with the first run's every so many events.
+const CHECK_EVERY: u64 = 32;
+
+/// The records that a program processed during an event. Processing has no event of its own.
+#[derive(Debug, Clone)]
+pub(crate) struct Processing {
+    pub event: u64,
+    pub client: usize,
+    pub group: Option<String>,
+    pub records: Vec<ProcessedRecord>,
+}
+
+/// What a Java program did during an event.
+#[derive(Debug, Clone)]
+pub(crate) struct JavaNote {
+    pub event: u64,
+    /// The program's client.
+    pub owner: usize,
+    pub note: ProgramNote,
+}
+
+/// A point between events and actions.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Position {
+    /// How many events have happened.
+    pub ordinal: u64,
+    /// How many actions have been taken.
+    pub actions: usize,
+    pub at: Instant,
+}
+
+#[derive(Clone)]
+struct RecordedAction {
+    ordinal: u64,
+    at: Instant,
+    /// Some entries of the world's queue cause no event. Those up to this instant were processed before the action.
+    idle_until: Option<Instant>,
+    action: Action,
+}
+
+#[derive(Clone)]
+pub(crate) struct Recording {
+    /// Consecutive, up to the frontier.
+    events: VecDeque<Event>,
+    processing: Vec<Processing>,
+    java_notes: Vec<JavaNote>,
+    /// By client: how many records its program has processed at the frontier.
+    processed_counts: Vec<usize>,
+    actions: Vec<RecordedAction>,
+    keyframes: Keyframes,
+    /// State hashes by ordinal.
+    checks: Vec<(u64, u64)>,
+    frontier: Lab,
+    /// The frontier has no event up to this instant.
+    idle_until: Option<Instant>,
+    /// Every event before this instant has been computed.
+    reached: Instant,
+    position: Position,
+    /// The state at the position, replayed on demand. Unused while the position is the frontier.
+    state: OnceCell<State>,
+}
+
+impl Trace for VecDeque<Event> {
+    fn event(&mut self, event: Event) {
+        self.push_back(event);
+    }
+}
+
+fn last_notes(lab: &Lab) -> impl Iterator<Item = JavaNote> {
+    let event = lab.next_ordinal().saturating_sub(1);
+    // Only a checker reads operations, which hold whole records.
+    let notes = lab.programs().notes().iter().filter(|(_, note)| !matches!(note, ProgramNote::Operation { .. }));
+    notes.cloned().map(move |(owner, note)| JavaNote { event, owner, note })
+}
+
+impl Recording {
+    /// `events` are those that led to `lab`.
+    pub fn new(lab: Lab, events: Vec<Event>) -> Recording {
+        Recording {
+            events: events.into(),
+            processing: Vec::new(),
+            java_notes: last_notes(&lab).collect(),
+            processed_counts: Vec::new(),
+            actions: Vec::new(),
+            keyframes: Keyframes::new(lab.clone()),
+            checks: Vec::new(),
+            idle_until: None,
+            reached: lab.now(),
+            position: Position { ordinal: lab.next_ordinal(), actions: 0, at: lab.now() },
+            state: OnceCell::new(),
+            frontier: lab,
+        }
+    }
+
+    pub fn position(&self) -> Position {
+        self.position
+    }
+
+    /// The state after the last computed event and the last action.
+    pub fn frontier(&self) -> &Lab {
+        &self.frontier
+    }
+
+    /// How many events have been computed, including discarded ones.
+    pub fn computed(&self) -> u64 {
+        self.frontier.next_ordinal()
+    }
+
+    /// The latest instant that is known to have no uncomputed event before it.
+    pub fn reached(&self) -> Instant {
+        self.reached
+    }
+
+    /// The earliest position that can be reached.
+    pub fn earliest(&self) -> Position {
+        let State { lab, actions } = self.keyframes.first();
+        Position { ordinal: lab.next_ordinal(), actions: *actions, at: lab.now() }
+    }
+
+    pub fn is_at_frontier(&self) -> bool {
+        self.position.ordinal == self.computed() && self.position.actions == self.actions.len()
+    }
+
+    /// The state at the position.
+    pub fn state(&self) -> &Lab {
+        if self.is_at_frontier() {
+            return &self.frontier;
+        }
+        // Only reached if the frontier has moved on from the position. A seek reports divergence.
+        &self.state.get_or_init(|| self.replay(None).0).lab
+    }
+
+    /// The ordinal of the oldest stored event.
+    pub fn first_stored(&self) -> u64 {
+        self.computed() - self.events.len() as u64
+    }
+
+    pub fn event(&self, ordinal: u64) -> Option<&Event> {
+        self.events.get(usize::try_from(ordinal.checked_sub(self.first_stored())?).ok()?)
+    }
+
+    pub fn processing(&self, ordinal: u64) -> &[Processing] {
+        let from = &self.processing[self.processing.partition_point(|processing| processing.event < ordinal)..];
+        &from[..from.partition_point(|processing| processing.event == ordinal)]
+    }
+
+    pub fn java_notes(&self, ordinal: u64) -> &[JavaNote] {
+        let from = &self.java_notes[self.java_notes.partition_point(|note| note.event < ordinal)..];
+        &from[..from.partition_point(|note| note.event == ordinal)]
+    }
+
+    /// Whether, before this event, the reader has taken direct control of the cluster.
+    pub fn has_direct_control(&self, ordinal: u64) -> bool {
+        let mut earlier = self.actions.iter().take_while(|taken| taken.ordinal <= ordinal);
+        earlier.any(|taken| matches!(taken.action, Action::Control(_)))
+    }
+
+    /// Computes the next event, unless the programs have ended.
+    pub fn compute(&mut self) -> bool {
+        let has_advanced = self.frontier.step(&mut self.events);
+        if has_advanced {
+            self.finish_event();
+        }
+        has_advanced
+    }
+
+    /// Computes the next event, unless it is after `limit` or would be more than the `events_max`-th at that instant.
+    pub fn compute_until(&mut self, limit: Instant, events_max: usize) -> bool {
+        let at_limit = self.events.iter().rev().take_while(|event| event.at == limit);
+        let is_full = events_max < usize::MAX && at_limit.count() >= events_max;
+        let bound = if is_full { Instant(limit.0.saturating_sub(1)) } else { limit };
+        let has_advanced = self.frontier.step_until(bound, &mut self.events);
+        if has_advanced {
+            self.finish_event();
+        } else {
+            self.idle_until = self.idle_until.max(Some(bound));
+            self.reached = self.reached.max(limit);
+        }
+        has_advanced
+    }
+
+    /// See [`Lab::limit_history`].
+    pub fn limit_history(&mut self, bytes: usize) {
+        self.frontier.limit_history(bytes);
+    }
+
+    fn finish_event(&mut self) {
+        let (lab, computed) = (&self.frontier, self.computed());
+        (self.idle_until, self.reached) = (None, self.reached.max(lab.now()));
+        if computed.is_multiple_of(CHECK_EVERY) {
+            self.checks.push((computed, lab.state_hash()));
+        }
+        self.java_notes.extend(last_notes(lab));
+        self.pass(lab, self.actions.len());
+        self.processed_counts.resize(lab.clients().len(), 0);
+        for (client, count) in self.processed_counts.iter_mut().enumerate() {
+            let total = lab.programs().processed_count(client);
+            let new = total.saturating_sub(std::mem::replace(count, total));
+            if new > 0 {
+                let (records, config) = (lab.programs().processed(client), lab.experiment().clients.get(client));
+                self.processing.push(Processing {
+                    event: computed - 1,
+                    client,
+                    group: config.and_then(|client| lab.config_of(client).remove("group.id")),
+                    records: records[records.len().saturating_sub(new)..].to_vec(),
+                });
+            }
+        }
+    }
+
+    /// Stores the frontier if it is right after the first `ordinal` events. Returns whether there is such a keyframe.
+    pub fn add_keyframe(&mut self, ordinal: u64) -> bool {
+        let is_untouched = self.idle_until.is_none() && self.actions.last().is_none_or(|taken| taken.ordinal < ordinal);
+        if ordinal == self.computed() && is_untouched && self.keyframes.last_ordinal() < ordinal {
+            self.keyframes.push(State { lab: self.frontier.clone(), actions: self.actions.len() });
+        }
+        self.keyframes.last_ordinal() == ordinal
+    }
+
+    /// Moves to just after the last computed event and the last action at or before `at`.
+    pub fn seek(&mut self, at: Instant) -> Result<(), ReplayDiverged> {
+        let at = at.max(self.earliest().at);
+        self.go_to(
+            self.position_at(self.first_stored() + self.events.partition_point(|event| event.at <= at) as u64, at),
+        )
+    }
+
+    /// Moves to where `ordinal` events have happened, or as close as possible.
+    pub fn seek_ordinal(&mut self, ordinal: u64) -> Result<(), ReplayDiverged> {
+        let ordinal = ordinal.clamp(self.earliest().ordinal, self.computed());
+        let last = ordinal.checked_sub(1).and_then(|last| self.event(last));
+        self.go_to(self.position_at(ordinal, last.map_or(self.earliest().at, |event| event.at)))
+    }
+
+    /// Moves to just before an action. False if that is before the earliest position.
+    pub fn seek_before_action(&mut self, index: usize) -> Result<bool, ReplayDiverged> {
+        let Some(taken) = self.actions.get(index).filter(|_| index >= self.earliest().actions) else {
+            return Ok(false);
+        };
+        self.go_to(Position { ordinal: taken.ordinal, actions: index, at: taken.at }).map(|()| true)
+    }
+
+    fn position_at(&self, ordinal: u64, at: Instant) -> Position {
+        Position {
+            ordinal,
+            at,
+            actions: self.actions.partition_point(|taken| (taken.ordinal, taken.at) <= (ordinal, at)),
+        }
+    }
+
+    fn go_to(&mut self, position: Position) -> Result<(), ReplayDiverged> {
+        self.position = position;
+        let previous = self.state.take();
+        if self.is_at_frontier() {
+            return Ok(());
+        }
+        let (state, result) = self.replay(previous);
+        self.state = OnceCell::from(state);
+        result
+    }
+
+    /// The state at the position, from the nearest keyframe or from `previous` if that is nearer.
+    fn replay(&self, previous: Option<State>) -> (State, Result<(), ReplayDiverged>) {
+        let Position { ordinal, actions, .. } = self.position;
+        let mut state = self.keyframes.nearest(ordinal, actions, previous);
+        loop {
+            let here = state.lab.next_ordinal();
+            for taken in self.actions[state.actions..actions].iter().take_while(|taken| taken.ordinal == here) {
+                taken.apply(&mut state.lab);
+                state.actions += 1;
+            }
+            if here >= ordinal {
+                return (state, Ok(()));
+            }
+            if !state.lab.step_until(Instant(u64::MAX), &mut NoTrace) || !self.passes_check(&state.lab) {
+                return (state, Err(ReplayDiverged { branch: 0, ordinal: here + 1 }));
+            }
+            self.pass(&state.lab, state.actions);
+        }
+    }
+
+    /// `lab` is right after an event. Only Java is so slow to replay that a step back needs temporary keyframes. In other
+    /// runs, copying them costs more than it saves.
+    fn pass(&self, lab: &Lab, actions: usize) {
+        if !self.java_notes.is_empty() {
+            self.keyframes.pass(lab, actions);
+        }
+    }
+
+    fn passes_check(&self, lab: &Lab) -> bool {
+        let ordinal = lab.next_ordinal();
+        let check = || self.checks.get(self.checks.partition_point(|(at, _)| *at < ordinal));
+        !ordinal.is_multiple_of(CHECK_EVERY) || check() == Some(&(ordinal, lab.state_hash()))
+    }
+
+    /// Makes the position the frontier.
+    pub fn discard_future(&mut self) {
+        let Position { ordinal, actions, at } = self.position;
+        self.reached = self.reached.min(at);
+        if self.is_at_frontier() && self.frontier.now() <= at {
+            self.idle_until = self.idle_until.min(Some(at));
+            return;
+        }
+        let previous = self.state.take();
+        let lab = self.replay(previous).0.lab;
+        self.events.truncate((ordinal - self.first_stored()) as usize);
+        self.processing.retain(|processing| processing.event < ordinal);
+        self.java_notes.retain(|note| note.event < ordinal);
+        self.processed_counts = (0..lab.clients().len()).map(|client| lab.programs().processed_count(client)).collect();
+        self.actions.truncate(actions);
+        self.keyframes.retain(|events| events <= ordinal);
+        self.checks.retain(|(at, _)| *at <= ordinal);
+        (self.frontier, self.idle_until) = (lab, None);
+    }
+
+    /// Acts at the position, which must be the frontier.
+    pub fn act(&mut self, action: Action) {
+        let Position { ordinal, at, .. } = self.position;
+        // The order of the world's queue must not depend on how far the first run had looked ahead.
+        let before = (at <= self.reached).then(|| Instant(at.0.saturating_sub(1)));
+        let taken = RecordedAction { ordinal, at, idle_until: self.idle_until.take().max(before), action };
+        taken.apply(&mut self.frontier);
+        self.actions.push(taken);
+        self.position.actions = self.actions.len();
+        self.state.take();
+    }
+
+    /// Makes the keyframe at `ordinal` the earliest position. The events from `first_event` on stay, as causes of later
+    /// ones.
+    pub fn discard_before(&mut self, ordinal: u64, first_event: u64) {
+        self.keyframes.retain(|events| events >= ordinal);
+        self.events.drain(..first_event.saturating_sub(self.first_stored()) as usize);
+        self.processing.retain(|processing| processing.event >= ordinal);
+        self.java_notes.retain(|note| note.event >= ordinal);
+        self.checks.retain(|(at, _)| *at > ordinal);
+        if self.position.ordinal < ordinal {
+            self.position = self.earliest();
+            self.state.take();
+        }
+    }
+}
+
+impl RecordedAction {
+    fn apply(&self, lab: &mut Lab) {
+        if let Some(limit) = self.idle_until {
+            lab.step_until(limit, &mut NoTrace);
+        }
+        lab.act(self.at, &self.action);
+    }
+}
+
+impl Events for Recording {
+    fn get(&self, id: EventId) -> Option<&Event> {
+        self.event(id.ordinal)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::experiment::reader::read_default;
+
+    const EXPERIMENT: &str = r#"
+        title = { en = "t", zh = "t" }
+        about = { en = "a", zh = "a" }
+        cluster.node = [{ id = 1, roles = ["broker", "controller"] }]
+        topic = [{ name = "t", assignment = [[1]] }]
+        client = [{ name = "p", kind = "producer", program = "flush" }]
+    "#;
+
+    #[test]
+    fn a_replay_that_differs_from_the_first_run_is_an_error() {
+        let mut lab = Lab::new(read_default("t", "t.toml", EXPERIMENT, None).unwrap().into(), None).unwrap();
+        let mut events: Vec<Event> = Vec::new();
+        lab.warm_up(&mut events).unwrap();
+        let mut recording = Recording::new(lab, events);
+        while recording.checks.len() < 2 && recording.compute_until(Instant(u64::MAX), usize::MAX) {}
+        recording.checks[0].1 ^= 1;
+        let ordinal = recording.checks[0].0;
+        assert_eq!(recording.seek_ordinal(ordinal - 1), Ok(()));
+        assert_eq!(recording.seek_ordinal(ordinal), Err(ReplayDiverged { branch: 0, ordinal }));
+    }
+}

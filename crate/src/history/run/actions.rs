@@ -1,0 +1,188 @@
+//! Actions during a run: finding their position, taking them, and listing them for a journal.
+
+use super::Run;
+use crate::experiment::{CONTROL_TOKEN, Control};
+use crate::history::action::{Entry, FrameFaultKind, TimePosition, UserAction};
+use crate::lab::{Action, Setting};
+use crate::node::{CallId, Command, Input};
+use crate::sim::{Event, EventKind, Fault, FrameAction, ReplayDiverged, WriteId};
+
+/// An action in terms of one run.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Intervention {
+    Reconfigure(Setting),
+    FrameFault(WriteId, FrameAction),
+    Control(Control),
+}
+
+impl Intervention {
+    /// `None` for a frame without a name.
+    pub(crate) fn user_action(&self, frame_name: impl FnOnce(WriteId) -> Option<String>) -> Option<UserAction> {
+        Some(match self.clone() {
+            Intervention::Reconfigure(Setting { client, key, value }) => UserAction::Reconfigure { client, key, value },
+            Intervention::FrameFault(write, FrameAction::Error(code)) => {
+                UserAction::FrameError { frame: frame_name(write)?, code }
+            }
+            Intervention::FrameFault(write, action) => UserAction::FrameFault {
+                frame: frame_name(write)?,
+                fault: FrameFaultKind::named(action.name())?,
+                span_us: action.span().0,
+            },
+            Intervention::Control(control) => UserAction::Control(control),
+        })
+    }
+}
+
+/// An action that is to be replayed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Placement {
+    Named(Entry),
+    /// From a version 1 link: when this many events have happened.
+    AtOrdinal(u64, Intervention),
+}
+
+#[derive(Clone)]
+pub(super) struct Taken {
+    /// How many events had happened.
+    ordinal: u64,
+    intervention: Intervention,
+    /// `None` for a frame without a name.
+    entry: Option<Entry>,
+    /// The event in which it takes effect, once that has been computed.
+    event: Option<u64>,
+}
+
+impl Taken {
+    pub(super) fn observe(&mut self, event: &Event) {
+        let is_it = match (&self.intervention, &event.what) {
+            (Intervention::FrameFault(write, _), EventKind::Fault(Fault::Frame { write: of, .. })) => write == of,
+            (Intervention::Reconfigure(_), EventKind::Handled { input: Input::Command(_, command), .. }) => {
+                matches!(command, Command::Configure { .. })
+            }
+            (Intervention::Reconfigure(_), EventKind::CommandLost { call, .. }) => *call == CallId::NONE,
+            (Intervention::Control(_), EventKind::Woke { token }) => *token == CONTROL_TOKEN,
+            _ => false,
+        };
+        if is_it && event.id.ordinal >= self.ordinal {
+            self.event.get_or_insert(event.id.ordinal);
+        }
+    }
+}
+
+impl Run {
+    /// Acts at the position. Later events and actions are discarded.
+    pub fn act(&mut self, intervention: Intervention) {
+        let (ordinal, us) = (self.ordinal(), self.at());
+        let position = TimePosition { us, events: self.events_at(us, ordinal) };
+        let entry = intervention.user_action(|write| self.frame_name(write)).map(|action| Entry { position, action });
+        self.taken.truncate(self.actions_taken());
+        self.discard_future();
+        self.recording.act(match intervention.clone() {
+            Intervention::Reconfigure(setting) => Action::Set(setting),
+            Intervention::FrameFault(write, action) => Action::Fault(Fault::Frame { write, action }),
+            Intervention::Control(control) => Action::Control(control),
+        });
+        self.taken.push(Taken { ordinal, intervention, entry, event: None });
+    }
+
+    /// The actions taken, oldest first.
+    pub fn entries(&self) -> Vec<Entry> {
+        self.taken.iter().filter_map(|taken| taken.entry.clone()).collect()
+    }
+
+    /// The event in which the last action takes effect, once that has been computed.
+    pub fn action_event(&self) -> Option<u64> {
+        self.taken.last()?.event
+    }
+
+    /// Whether the last action's event is still to be computed.
+    pub fn awaits_action(&self) -> bool {
+        !self.has_ended() && self.taken.last().is_some_and(|taken| taken.event.is_none())
+    }
+
+    pub fn is_in_flight(&self, write: WriteId) -> bool {
+        self.lab().world().is_in_flight(write)
+    }
+
+    /// Moves to just after a frame was sent, unless it is in flight at the position. False if no fault can affect it.
+    pub fn seek_in_flight(&mut self, write: WriteId) -> Result<bool, ReplayDiverged> {
+        if !self.is_in_flight(write) {
+            self.seek_event(write.ordinal)?;
+        }
+        Ok(self.is_in_flight(write))
+    }
+
+    /// Whether enough has been computed for [`Run::locate`].
+    pub fn has_reached(&self, placement: &Placement) -> bool {
+        let story = self.story();
+        let is_computed = || match placement {
+            Placement::AtOrdinal(ordinal, _) => story.next_ordinal() >= *ordinal,
+            Placement::Named(Entry { position, action }) => {
+                story.end > position.us
+                    && !matches!(action, UserAction::FrameFault { frame, .. } | UserAction::FrameError { frame, .. } if self.frame_named(frame).is_none())
+            }
+        };
+        self.is_computed() || self.is_story_current() && is_computed()
+    }
+
+    /// Moves to where an action is to be taken. `None` if it has no counterpart in this run, or is refused.
+    pub fn locate(&mut self, placement: &Placement) -> Option<Intervention> {
+        // Acting before this ordinal would discard the previous action.
+        let earliest = self.taken.last().map_or(0, |taken| taken.ordinal);
+        let intervention = match placement {
+            Placement::AtOrdinal(ordinal, intervention) => {
+                self.seek_ordinal(earliest.max(*ordinal)).ok()?;
+                intervention.clone()
+            }
+            Placement::Named(Entry { position, action }) => {
+                let intervention = self.intervention(action)?;
+                self.seek_position(*position, earliest).ok()?;
+                // The fault has the same effect right after the frame was sent.
+                if let Intervention::FrameFault(write, _) = intervention
+                    && !self.is_in_flight(write)
+                {
+                    self.seek_ordinal(earliest.max(write.ordinal + 1)).ok()?;
+                }
+                intervention
+            }
+        };
+        let is_possible = match &intervention {
+            Intervention::Reconfigure(setting) => self.lab().check(setting).is_ok(),
+            Intervention::FrameFault(write, _) => self.is_in_flight(*write),
+            Intervention::Control(control) => self.lab().check_control(control).is_ok(),
+        };
+        is_possible.then_some(intervention)
+    }
+
+    fn intervention(&self, action: &UserAction) -> Option<Intervention> {
+        match action.clone() {
+            UserAction::Reconfigure { client, key, value } => {
+                Some(Intervention::Reconfigure(Setting { client, key, value }))
+            }
+            UserAction::FrameFault { frame, fault, span_us } => {
+                Some(Intervention::FrameFault(self.frame_named(&frame)?, fault.action(span_us)?))
+            }
+            UserAction::Control(control) => Some(Intervention::Control(control)),
+            UserAction::FrameError { frame, code } => {
+                Some(Intervention::FrameFault(self.frame_named(&frame)?, FrameAction::Error(code)))
+            }
+            UserAction::Knob { .. } | UserAction::Setting { .. } | UserAction::Program { .. } => None,
+        }
+    }
+
+    fn seek_position(
+        &mut self,
+        TimePosition { us, events }: TimePosition,
+        earliest: u64,
+    ) -> Result<(), ReplayDiverged> {
+        self.seek(us)?;
+        let surplus = self.events_at(us, self.ordinal()).saturating_sub(events);
+        let ordinal = earliest.max(self.ordinal() - surplus as u64);
+        if ordinal == self.ordinal() { Ok(()) } else { self.seek_ordinal(ordinal) }
+    }
+
+    /// How many of the first `ordinal` events happen at `us`, which is not before the last of them.
+    fn events_at(&self, us: i64, ordinal: u64) -> usize {
+        (0..ordinal).rev().take_while(|event| self.at_event(*event) == us).count()
+    }
+}

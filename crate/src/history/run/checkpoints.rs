@@ -1,0 +1,213 @@
+//! Keyframes and saved folds, which make a seek or an action independent of the run's length, and the memory limits of a
+//! live run.
+//!
+//! Sizes are estimated from the events and the disks, so that every build discards and stops at the same event.
+
+use super::Run;
+use crate::history::accumulated::History;
+use crate::history::story::{StoryBuilder, StoryCheckpoint};
+use crate::message::{Message, message};
+use crate::sim::Event;
+
+/// The fewest events between two keyframes. They replay in well under a millisecond.
+const KEYFRAME_EVERY: u64 = 256;
+
+/// The most events between two checkpoints of a live run, which has a keyframe at each and no others.
+const CHECKPOINT_EVERY: u64 = 8 * KEYFRAME_EVERY;
+
+/// Large records bring a checkpoint forward, and with it the check of the limits.
+const CHECKPOINT_BYTES_MAX: usize = 12 << 20;
+
+/// What a live run keeps for rewinding.
+const WINDOW_BYTES_MAX: usize = 96 << 20;
+
+/// A host's logs and journal can be larger than a playground's, so they take up to this much of the window.
+const HOSTED_BYTES_MAX: u64 = 72 << 20;
+
+/// A live run stops when the files on all its disks are larger.
+const DISK_BYTES_MAX: u64 = 96 << 20;
+
+/// A live run stops when its disks have more files. A replica has about five.
+const FILES_MAX: usize = 20_000;
+
+/// A live run stops when more sends are waiting for their callback.
+const PENDING_SENDS_MAX: usize = 50_000;
+
+/// A keyframe's share of a server's state for each file on its disk.
+const KEYFRAME_BYTES_PER_FILE: usize = 1_000;
+
+/// A keyframe keeps its own copy of the last chunk of each log that grows, and of the indexes.
+const KEYFRAME_BYTES_PER_REPLICA: usize = 16_000;
+
+/// A send in a keyframe's producer and in a checkpoint's history and story.
+const CHECKPOINT_BYTES_PER_SEND: usize = 300;
+
+/// The programs' lists grow with the run, and each keyframe copies them. That copy may be this many times as large as
+/// the events since the previous keyframe, so the memory and time of all keyframes are linear in the run's length.
+const PROGRAM_BYTES_PER_EVENT_BYTE: usize = 2;
+
+/// The folds over the events before some ordinal.
+#[derive(Clone)]
+pub(super) struct Checkpoint {
+    history: History,
+    /// Only the first checkpoint and those of a live run have one.
+    story: Option<StoryCheckpoint>,
+    /// The estimated memory of this checkpoint, and of the events and keyframes since the previous one.
+    bytes: usize,
+}
+
+impl Checkpoint {
+    /// Before the warm-up.
+    pub fn first(history: &History, builder: &mut StoryBuilder) -> Checkpoint {
+        Checkpoint { history: history.clone(), story: Some(builder.checkpoint()), bytes: 0 }
+    }
+
+    fn ordinal(&self) -> u64 {
+        self.history.events
+    }
+}
+
+impl Run {
+    /// Call this after each event that is added to the story.
+    pub(super) fn update_checkpoints(&mut self) {
+        let ordinal = self.history.events;
+        let event_bytes = self.event(ordinal - 1).map_or(0, Event::estimated_bytes);
+        self.bytes_since_keyframe += event_bytes;
+        if !self.is_live() {
+            self.scripted_bytes += event_bytes;
+            if self.is_keyframe_due(KEYFRAME_EVERY) && self.recording.add_keyframe(ordinal) {
+                let lab = self.recording.frontier();
+                self.bytes_since_keyframe = 0;
+                self.scripted_bytes += lab.disk_usage().0 * KEYFRAME_BYTES_PER_FILE + lab.programs().clone_bytes();
+            }
+            if self.is_story_current() {
+                self.recording.limit_history(self.scripted_bytes);
+            }
+            // These grow with the run, so their distance does too.
+            let last = self.checkpoint_at(ordinal).ordinal();
+            if ordinal - last >= CHECKPOINT_EVERY.max(ordinal / 8) {
+                self.checkpoints.push(Checkpoint { history: self.history.clone(), story: None, bytes: 0 });
+            }
+            return;
+        }
+        // A real client can have thousands of sends in flight, and a checkpoint copies each.
+        let is_too_costly = self.frontier().is_hosted()
+            && self.history.sends.recent().len() * CHECKPOINT_BYTES_PER_SEND > self.bytes_since_keyframe;
+        let is_due = (self.is_keyframe_due(CHECKPOINT_EVERY) && !is_too_costly)
+            || self.bytes_since_keyframe > CHECKPOINT_BYTES_MAX;
+        if is_due && self.is_story_current() && self.recording.add_keyframe(ordinal) {
+            self.add_live_checkpoint();
+            self.shrink_window();
+        }
+    }
+
+    /// Whether the story's length is a multiple of `every`, and enough has happened since the last keyframe.
+    fn is_keyframe_due(&self, every: u64) -> bool {
+        self.history.events.is_multiple_of(every)
+            && self.bytes_since_keyframe * PROGRAM_BYTES_PER_EVENT_BYTE >= self.frontier().programs().clone_bytes()
+    }
+
+    fn add_live_checkpoint(&mut self) {
+        let lab = self.recording.frontier();
+        self.history.summarize(lab);
+        self.builder.prune();
+        let (files, disk_bytes) = lab.disk_usage();
+        let replicas: usize = self.history.partitions.values().map(|partition| partition.replicas.len()).sum();
+        let bytes = std::mem::take(&mut self.bytes_since_keyframe)
+            + lab.programs().clone_bytes()
+            + files * KEYFRAME_BYTES_PER_FILE
+            + replicas * KEYFRAME_BYTES_PER_REPLICA
+            + self.history.sends.recent().len() * CHECKPOINT_BYTES_PER_SEND;
+        self.checkpoints.push(Checkpoint {
+            history: self.history.clone(),
+            story: Some(self.builder.checkpoint()),
+            bytes,
+        });
+        // A host ends its recording at limits of its own.
+        self.limit = exceeded_limit(files, disk_bytes, self.history.sends.pending()).filter(|_| !lab.is_hosted());
+    }
+
+    /// Discards the oldest events until the rest fit, but keeps those since the last checkpoint but one.
+    fn shrink_window(&mut self) {
+        let lab = self.frontier();
+        // Twice the logs, to allow for the journal and for the deleted segments that keyframes keep.
+        let mut bytes = if lab.is_hosted() { (2 * lab.disk_usage().1).min(HOSTED_BYTES_MAX) as usize } else { 0 };
+        let newest_first = self.checkpoints.iter().rev();
+        let fitting = newest_first.take_while(|checkpoint| {
+            bytes += checkpoint.bytes;
+            bytes <= WINDOW_BYTES_MAX
+        });
+        let first = self.checkpoints.len().saturating_sub(fitting.count().max(2));
+        let Some(Checkpoint { story: Some(story), history, .. }) = self.checkpoints.get(first).filter(|_| first > 0)
+        else {
+            return;
+        };
+        self.builder.story.discard_before(story);
+        self.recording.discard_before(history.events, self.checkpoints[first - 1].ordinal());
+        self.checkpoints.drain(..first);
+        self.history_at_position.take();
+        self.names.take();
+    }
+
+    /// Takes the story and the history back to the last checkpoint at or before the position that has both.
+    pub(super) fn restore_checkpoint(&mut self) {
+        let ordinal = self.ordinal();
+        let is_usable = |checkpoint: &Checkpoint| checkpoint.ordinal() <= ordinal && checkpoint.story.is_some();
+        let index = self.checkpoints.iter().rposition(is_usable).unwrap_or(0);
+        self.checkpoints.truncate(index + 1);
+        if let Checkpoint { history, story: Some(story), .. } = &self.checkpoints[index] {
+            self.builder.restore(story);
+            self.history = history.clone();
+        }
+        (self.bytes_since_keyframe, self.scripted_bytes) = (0, 0);
+        self.history_at_position.take();
+        self.names.take();
+    }
+
+    /// The history before the events that a seek can reach; before the warm-up, unless a live run has discarded it.
+    pub(crate) fn oldest_history(&self) -> &History {
+        &self.checkpoints[0].history
+    }
+
+    /// The last one at or before `ordinal`.
+    fn checkpoint_at(&self, ordinal: u64) -> &Checkpoint {
+        let after = self.checkpoints.partition_point(|checkpoint| checkpoint.ordinal() <= ordinal);
+        &self.checkpoints[after.saturating_sub(1)]
+    }
+
+    pub(super) fn position_history(&self) -> &History {
+        if self.ordinal() == self.history.events {
+            return &self.history;
+        }
+        self.history_at_position.get_or_init(|| self.fold(self.checkpoint_at(self.ordinal()).history.clone()))
+    }
+
+    /// Keeps the history of the previous position if it is nearer than a checkpoint.
+    pub(super) fn move_history(&mut self) {
+        let nearer = self.checkpoint_at(self.ordinal()).ordinal()..=self.ordinal();
+        let previous = self.history_at_position.take().filter(|history| nearer.contains(&history.events));
+        if let Some(history) = previous.filter(|_| self.ordinal() != self.history.events) {
+            self.history_at_position = self.fold(history).into();
+        }
+    }
+
+    /// Adds the events up to the position.
+    fn fold(&self, mut history: History) -> History {
+        for event in (history.events..self.ordinal()).filter_map(|ordinal| self.event(ordinal)) {
+            history.add(event, self.frontier(), &self.recording);
+        }
+        history
+    }
+}
+
+fn exceeded_limit(files: usize, disk_bytes: u64, pending_sends: usize) -> Option<Message> {
+    if disk_bytes > DISK_BYTES_MAX {
+        Some(message!("run-logs-too-large", megabytes = DISK_BYTES_MAX >> 20))
+    } else if files > FILES_MAX {
+        Some(message!("run-too-many-files", limit = FILES_MAX))
+    } else if pending_sends > PENDING_SENDS_MAX {
+        Some(message!("run-too-many-sends", limit = PENDING_SENDS_MAX))
+    } else {
+        None
+    }
+}

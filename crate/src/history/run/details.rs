@@ -1,0 +1,43 @@
+//! Details that the story has no rows for: a frame's bytes and records, and what programs processed.
+
+use bytes::Bytes;
+
+use super::Run;
+use crate::history::recording::Processing;
+use crate::history::story::{FrameRow, ShareRecords};
+use crate::node::TopicPartition;
+
+/// A real client can name any range of offsets.
+const OFFSETS_MAX: usize = 10_000;
+
+impl Run {
+    /// With the size prefix.
+    pub fn frame_bytes(&self, frame: &FrameRow) -> Option<Bytes> {
+        frame.sent_bytes(&self.recording)
+    }
+
+    pub fn payload(&self, frame: &FrameRow) -> Option<Bytes> {
+        frame.payload(&self.recording)
+    }
+
+    pub fn share_records(&self, frame: &FrameRow) -> Option<ShareRecords> {
+        ShareRecords::of(frame, &self.recording)
+    }
+
+    /// The ids of the records' sends, as far as the history has them.
+    pub fn sends_of(&self, records: &ShareRecords) -> Vec<usize> {
+        let snapshot = self.frontier_snapshot();
+        let ranges = records.ranges.iter().filter_map(|(id, partition, offsets)| {
+            let topic = snapshot.lab.metadata()?.topic_by_id(*id)?.name.clone();
+            let history = snapshot.history.partitions.get(&TopicPartition { topic, partition: *partition })?;
+            let log = history.replicas.get(&history.last_leader?.node)?;
+            Some(offsets.clone().map(move |offset| history.send_at(log.epoch_at(offset)?, offset)))
+        });
+        ranges.flatten().take(OFFSETS_MAX).flatten().collect()
+    }
+
+    /// The records that programs processed during an event.
+    pub fn processing(&self, ordinal: u64) -> &[Processing] {
+        self.recording.processing(ordinal)
+    }
+}

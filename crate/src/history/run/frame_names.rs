@@ -1,0 +1,129 @@
+//! Names for frames that do not depend on event ordinals, correlation ids or timing. Share links hold them, so the
+//! format must not change.
+//!
+//! A request is `FROM.TO.API[_SUBJECT].N`: the n-th request between those two lanes with that API and subject. The
+//! subject of a Produce is its records and that of a Fetch its offsets. A response is its request's name and `.response`.
+//!
+//! A live run discards old frames, so it cannot count them. Its names are `FROM.TO.API.atUS.N`: the n-th frame between
+//! those two lanes with that API that was sent in this microsecond.
+
+use super::Run;
+use crate::history::story::{FrameKind, FrameRow, Story};
+use crate::ordered::BTreeMap;
+use crate::sim::{Events, WriteId};
+use crate::wire::messages::fetch::FetchRequest;
+use crate::wire::{ApiKey, RequestFrame, Uuid};
+
+/// The counted name of every frame that a fault can affect.
+#[derive(Clone, Default)]
+pub(super) struct FrameNames {
+    /// How many of the story's frames have been considered.
+    seen: usize,
+    /// Sorted by write.
+    names: Vec<(WriteId, String)>,
+    /// Indices into `names`.
+    by_name: BTreeMap<String, usize>,
+    /// By name without its number.
+    counts: BTreeMap<String, usize>,
+    /// By connection and correlation id: the index of the request's name, then of its response's.
+    exchanges: BTreeMap<(u64, i32), usize>,
+    /// By connection. An incremental Fetch omits the offsets that have not changed.
+    fetch_subjects: BTreeMap<u64, String>,
+}
+
+impl FrameNames {
+    /// Names the frames that the story has gained.
+    fn update(&mut self, story: &Story, events: &dyn Events) {
+        for frame in &story.frames[std::mem::replace(&mut self.seen, story.frames.len())..] {
+            let Some(write) = frame.write().and_then(WriteId::of) else { continue };
+            let exchange = (frame.conn, frame.correlation_id);
+            let name = match (frame.kind, self.exchanges.get(&exchange)) {
+                // A request that was sent twice has two responses; the second gets the suffix twice.
+                (FrameKind::Response, Some(previous)) => format!("{}.response", self.names[*previous].1),
+                (FrameKind::Response, None) => continue,
+                _ => self.request_name(frame, story, events),
+            };
+            self.exchanges.insert(exchange, self.names.len());
+            self.by_name.insert(name.clone(), self.names.len());
+            self.names.push((write, name));
+        }
+    }
+
+    fn request_name(&mut self, frame: &FrameRow, story: &Story, events: &dyn Events) -> String {
+        let api = ApiKey(frame.api_key);
+        let subject = if api == ApiKey::FETCH {
+            if let Some(subject) = fetch_subject(frame, events) {
+                self.fetch_subjects.insert(frame.conn, subject);
+            }
+            self.fetch_subjects.get(&frame.conn).cloned().unwrap_or_default()
+        } else {
+            match frame.records {
+                (-1, _) => String::new(),
+                (first, last) if first == last => format!("_{first}"),
+                (first, last) => format!("_{first}-{last}"),
+            }
+        };
+        // Counted separately, so that a change to the warm-up renames nothing after t = 0.
+        let phase = if frame.sent < 0 { "_warm-up" } else { "" };
+        let (from, to) = (&story.lanes[frame.from].name, &story.lanes[frame.to].name);
+        let prefix = format!("{from}.{to}.{}{subject}{phase}", api.name());
+        let count = self.counts.entry(prefix.clone()).or_default();
+        *count += 1;
+        format!("{prefix}.{count}")
+    }
+}
+
+/// `None` if the request lists no partition.
+fn fetch_subject(frame: &FrameRow, events: &dyn Events) -> Option<String> {
+    let request: FetchRequest = RequestFrame::new(frame.payload(events)?).ok()?.read()?;
+    if request.topics.first()?.topic_id == Uuid::METADATA_TOPIC {
+        return Some("_metadata".to_owned());
+    }
+    let partitions = request.topics.iter().flat_map(|topic| &topic.partitions);
+    Some(format!("_{}", partitions.map(|partition| partition.fetch_offset).max()?))
+}
+
+/// `None` for a frame that no process wrote.
+fn timed_name(story: &Story, id: usize) -> Option<String> {
+    let frame = story.frame(id).filter(|frame| frame.write().and_then(WriteId::of).is_some())?;
+    let earlier = (0..id).rev().map_while(|id| story.frame(id)).filter(|earlier| earlier.write().is_some());
+    let route = |frame: &FrameRow| (frame.from, frame.to, frame.api_key);
+    let same =
+        earlier.take_while(|earlier| earlier.sent == frame.sent).filter(|earlier| route(earlier) == route(frame));
+    let (from, to) = (&story.lanes[frame.from].name, &story.lanes[frame.to].name);
+    Some(format!("{from}.{to}.{}.at{}.{}", ApiKey(frame.api_key).name(), frame.sent, same.count() + 1))
+}
+
+fn timed_write(story: &Story, name: &str) -> Option<WriteId> {
+    let sent: i64 = name.rsplit('.').nth(1)?.strip_prefix("at")?.parse().ok()?;
+    let (_, frame) = story
+        .numbered_frames()
+        .find(|(id, frame)| frame.sent == sent && timed_name(story, *id).as_deref() == Some(name))?;
+    WriteId::of(frame.write()?)
+}
+
+impl Run {
+    /// Names the frames that the story has gained, unless it has discarded any.
+    pub(crate) fn update_names(&self) {
+        if self.recording.first_stored() == 0 && self.story().frame(0).is_some() {
+            self.names.borrow_mut().update(self.story(), &self.recording);
+        }
+    }
+
+    pub fn frame_name(&self, write: WriteId) -> Option<String> {
+        if self.is_live() {
+            return timed_name(self.story(), self.story().frame_of(write)?);
+        }
+        self.update_names();
+        let names = &self.names.borrow().names;
+        Some(names[names.binary_search_by_key(&write, |(write, _)| *write).ok()?].1.clone())
+    }
+
+    pub fn frame_named(&self, name: &str) -> Option<WriteId> {
+        timed_write(self.story(), name).or_else(|| {
+            self.update_names();
+            let names = self.names.borrow();
+            Some(names.names[*names.by_name.get(name)?].0)
+        })
+    }
+}

@@ -1,0 +1,329 @@
+//! One history of an experiment, computed one event at a time, and a position in it.
+//!
+//! Only [`Run::advance`] simulates new events; seeking is limited to those that have been computed. A run ends with its
+//! programs unless it is live. A live run is computed up to a horizon, and keeps only its newest events.
+
+mod actions;
+mod checkpoints;
+mod details;
+mod frame_names;
+mod samples;
+mod snapshot;
+
+pub(crate) use actions::{Intervention, Placement};
+pub(crate) use samples::Sample;
+pub(crate) use snapshot::Snapshot;
+
+use std::cell::{OnceCell, RefCell};
+use std::sync::Arc;
+
+use self::actions::Taken;
+use self::checkpoints::Checkpoint;
+use self::frame_names::FrameNames;
+use self::samples::Samples;
+use super::accumulated::History;
+use super::action::TimePosition;
+use super::recording::Recording;
+use super::story::{StepKind, Story, StoryBuilder, since};
+use super::unplayable::RunError;
+use crate::experiment::Experiment;
+use crate::lab::{Lab, RUN_MAX};
+use crate::message::{Message, message};
+use crate::node::Instant;
+use crate::ordered::BTreeMap;
+use crate::sim::{Event, ReplayDiverged, Replayable};
+
+/// One year. It keeps arithmetic on instants from overflowing.
+const HORIZON_US_MAX: i64 = 365 * 24 * 3_600_000_000;
+
+/// Simulates the cluster's startup, up to t = 0.
+pub(crate) struct WarmUp {
+    lab: Lab,
+    events: Vec<Event>,
+}
+
+impl WarmUp {
+    /// `seed` replaces the experiment's own.
+    pub fn new(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<WarmUp, RunError> {
+        Ok(WarmUp::of(Lab::create(experiment, seed).map_err(RunError::Config)?))
+    }
+
+    /// The lab has had no event yet.
+    pub fn of(lab: Lab) -> WarmUp {
+        WarmUp { lab, events: Vec::new() }
+    }
+
+    pub fn with_console_files(mut self, files: &BTreeMap<String, String>) -> WarmUp {
+        self.lab.set_console_files(files);
+        self
+    }
+
+    /// Simulates up to t = 0.
+    pub fn finish(mut self) -> Result<Run, RunError> {
+        loop {
+            if let Some(run) = self.advance()? {
+                return Ok(run);
+            }
+        }
+    }
+
+    /// Simulates one event. At t = 0 it returns the run, and must not be called again.
+    pub fn advance(&mut self) -> Result<Option<Run>, RunError> {
+        if self.lab.step_warm_up(&mut self.events).map_err(RunError::WarmUp)? {
+            return Ok(None);
+        }
+        let lab = &self.lab;
+        let begun = lab.begun().unwrap_or(lab.now());
+        let (mut builder, history) = (StoryBuilder::new(lab, begun), History::new(lab.next_ordinal()));
+        Ok(Some(Run {
+            recording: Recording::new(lab.clone(), std::mem::take(&mut self.events)),
+            begun,
+            checkpoints: vec![Checkpoint::first(&history, &mut builder)],
+            builder,
+            history,
+            history_at_position: OnceCell::new(),
+            bytes_since_keyframe: 0,
+            scripted_bytes: 0,
+            names: RefCell::default(),
+            samples: Samples::default(),
+            taken: Vec::new(),
+            horizon: None,
+            is_computed: false,
+            limit: None,
+        }))
+    }
+}
+
+#[derive(Clone)]
+pub(crate) struct Run {
+    recording: Recording,
+    /// t = 0.
+    begun: Instant,
+    pub(crate) builder: StoryBuilder,
+    /// Of the same events as the story.
+    history: History,
+    /// Computed on demand. Unused while the position is the end of the story.
+    history_at_position: OnceCell<History>,
+    /// Oldest first. There is at least one.
+    checkpoints: Vec<Checkpoint>,
+    /// The estimated memory of the events since the last keyframe.
+    bytes_since_keyframe: usize,
+    /// The estimated memory of all events and keyframes, unless the run is live.
+    scripted_bytes: usize,
+    /// Updated on demand.
+    names: RefCell<FrameNames>,
+    samples: Samples,
+    /// The reader's actions, oldest first.
+    taken: Vec<Taken>,
+    /// Set if the run is live.
+    horizon: Option<TimePosition>,
+    /// Whether the run has reached its end or its horizon.
+    is_computed: bool,
+    /// Why a live run cannot continue.
+    limit: Option<Message>,
+}
+
+impl Run {
+    /// Adds one event to the story, and simulates it first if it is new. False at the end or the horizon.
+    pub fn advance(&mut self) -> bool {
+        let ordinal = self.story().next_ordinal();
+        if self.is_story_current() && !self.compute() {
+            return false;
+        }
+        let Some(event) = self.recording.event(ordinal) else { return false };
+        let lab = self.recording.frontier();
+        self.builder.is_live = self.is_live();
+        self.builder.observe(event, lab, &self.recording, self.recording.processing(ordinal));
+        self.builder.observe_java(self.recording.java_notes(ordinal));
+        self.history.add(event, lab, &self.recording);
+        if let Some(taken) = self.taken.last_mut() {
+            taken.observe(event);
+        }
+        self.update_checkpoints();
+        true
+    }
+
+    fn compute(&mut self) -> bool {
+        let has_advanced = match self.horizon.filter(|_| self.is_live()) {
+            Some(_) if self.limit.is_some() => false,
+            Some(TimePosition { us, events }) => self.recording.compute_until(self.instant(us), events),
+            None => self.recording.compute(),
+        };
+        self.is_computed = !has_advanced;
+        if has_advanced {
+            let lab = self.recording.frontier();
+            self.samples.update(lab, &self.history);
+            if let Some(event) = self.recording.event(self.recording.computed() - 1).filter(|_| !self.is_live()) {
+                self.samples.update_peaks(event, lab, &self.history);
+            }
+        }
+        has_advanced
+    }
+
+    /// Makes the run live, and sets how far [`Run::advance`] computes it.
+    pub fn set_horizon(&mut self, horizon: TimePosition) {
+        let horizon = Some(TimePosition { us: horizon.us.clamp(0, HORIZON_US_MAX), ..horizon });
+        self.is_computed &= self.horizon == horizon;
+        self.horizon = horizon;
+    }
+
+    pub fn is_live(&self) -> bool {
+        self.horizon.is_some()
+    }
+
+    /// Whether the story covers every simulated event. It does not right after the warm-up or an action.
+    pub fn is_story_current(&self) -> bool {
+        self.story().next_ordinal() >= self.recording.computed()
+    }
+
+    /// Whether [`Run::advance`] has reached the end, the horizon or a limit.
+    pub fn is_computed(&self) -> bool {
+        self.is_computed
+    }
+
+    /// Never true of a live run.
+    pub fn has_ended(&self) -> bool {
+        self.is_computed && !self.is_live()
+    }
+
+    /// The clients whose programs have failed so far or were cut off at the time limit, each with the reason.
+    pub(crate) fn failures(&self) -> Vec<(String, Message)> {
+        let programs = self.frontier().programs();
+        if programs.ended() || !self.has_ended() {
+            let clients = programs.measures().failures.iter().map(|failure| failure.client.clone());
+            return clients.zip(programs.failure_messages().iter().cloned()).collect();
+        }
+        let reason = message!("run-program-cut-off", seconds = RUN_MAX.as_ms() / 1000);
+        programs.unfinished().into_iter().map(|program| (program.client, reason.clone())).collect()
+    }
+
+    /// Why a live run has stopped before its horizon.
+    pub fn limit(&self) -> Option<&Message> {
+        self.limit.as_ref()
+    }
+
+    pub fn story(&self) -> &Story {
+        &self.builder.story
+    }
+
+    /// The state at the position.
+    pub fn lab(&self) -> &Lab {
+        self.recording.state()
+    }
+
+    /// The state after the last simulated event.
+    pub fn frontier(&self) -> &Lab {
+        self.recording.frontier()
+    }
+
+    pub fn snapshot(&self) -> Snapshot<'_> {
+        Snapshot::new(self, self.lab(), self.position_history())
+    }
+
+    /// The story must be current.
+    pub fn frontier_snapshot(&self) -> Snapshot<'_> {
+        Snapshot::new(self, self.frontier(), &self.history)
+    }
+
+    /// `None` if it has not been computed, or has been discarded.
+    pub fn event(&self, ordinal: u64) -> Option<&Event> {
+        self.recording.event(ordinal)
+    }
+
+    /// The position in microseconds since t = 0.
+    pub fn at(&self) -> i64 {
+        since(self.begun, self.recording.position().at)
+    }
+
+    /// The earliest instant that a seek can reach.
+    pub fn start(&self) -> i64 {
+        since(self.begun, self.recording.earliest().at)
+    }
+
+    /// The latest instant that a seek can reach.
+    pub fn end(&self) -> i64 {
+        if self.is_live() { since(self.begun, self.recording.reached()) } else { self.story().end }
+    }
+
+    /// When an event happens; 0 if there is none.
+    pub fn at_event(&self, ordinal: u64) -> i64 {
+        self.event(ordinal).map_or(0, |event| since(self.begun, event.at))
+    }
+
+    /// How many events have happened.
+    pub fn ordinal(&self) -> u64 {
+        self.recording.position().ordinal
+    }
+
+    pub fn at_end(&self) -> bool {
+        self.has_ended() && self.ordinal() >= self.story().next_ordinal()
+    }
+
+    fn instant(&self, us: i64) -> Instant {
+        Instant(self.begun.0 + us.max(0).unsigned_abs())
+    }
+
+    /// Moves to just after the last event at or before `at`.
+    pub fn seek(&mut self, at: i64) -> Result<(), ReplayDiverged> {
+        self.seek_unclamped(at.min(self.end()))
+    }
+
+    /// As [`Run::seek`], but the clock may pass the last event.
+    pub fn seek_unclamped(&mut self, at: i64) -> Result<(), ReplayDiverged> {
+        let result = self.recording.seek(self.instant(at));
+        self.move_history();
+        result
+    }
+
+    /// Moves to where `ordinal` events have happened.
+    pub fn seek_ordinal(&mut self, ordinal: u64) -> Result<(), ReplayDiverged> {
+        let result = self.recording.seek_ordinal(ordinal.min(self.story().next_ordinal()));
+        self.move_history();
+        result
+    }
+
+    /// Moves to just after this event.
+    pub fn seek_event(&mut self, event: u64) -> Result<(), ReplayDiverged> {
+        self.seek_ordinal(event.saturating_add(1))
+    }
+
+    /// Moves to the next or previous stop, if there is one.
+    pub fn step(&mut self, kind: StepKind, forward: bool, fold: bool) -> Result<(), ReplayDiverged> {
+        match self.story().step(kind, forward, self.ordinal(), fold) {
+            Some(ordinal) => self.seek_ordinal(ordinal),
+            None => Ok(()),
+        }
+    }
+
+    /// How many actions are at or before the position.
+    pub fn actions_taken(&self) -> usize {
+        self.recording.position().actions
+    }
+
+    /// Moves to just before an action, and discards it and everything after it. False, without any change, if that
+    /// position can no longer be reached.
+    pub fn remove_action(&mut self, index: usize) -> Result<bool, ReplayDiverged> {
+        if !self.recording.seek_before_action(index)? {
+            return Ok(false);
+        }
+        self.move_history();
+        self.taken.truncate(index);
+        self.discard_future();
+        Ok(true)
+    }
+
+    /// Makes the position the newest instant. A live run stays readable; any other must be advanced until its story is
+    /// current.
+    fn discard_future(&mut self) {
+        self.recording.discard_future();
+        self.samples.truncate(self.ordinal());
+        if self.story().next_ordinal() > self.ordinal() {
+            self.restore_checkpoint();
+        }
+        if self.is_live() {
+            self.horizon = Some(TimePosition { us: self.at(), events: 0 });
+            while !self.is_story_current() && self.advance() {}
+        }
+        (self.is_computed, self.limit) = (false, None);
+    }
+}

@@ -1,0 +1,105 @@
+//! Throughput and lag, sampled at fixed instants. Samples reach further back than a live run's events.
+
+use std::collections::VecDeque;
+
+use super::Run;
+use crate::history::accumulated::History;
+use crate::history::state::GroupView;
+use crate::lab::Lab;
+use crate::node::Note;
+use crate::sim::{Event, Replayable};
+
+const SAMPLE_EVERY_US: i64 = 500_000;
+
+/// A little more than an hour.
+const SAMPLES_MAX: usize = 8_192;
+
+#[derive(Debug, Clone)]
+pub(crate) struct Sample {
+    /// The first event at or after `us`.
+    event: u64,
+    pub us: i64,
+    /// The records that leaders had appended before `us`.
+    pub produced: u64,
+    /// The records that polls had returned before `us`.
+    pub consumed: u64,
+    /// By group, for those that have committed an offset.
+    pub lag: Vec<(String, i64)>,
+}
+
+/// A group's lag exceeded all its earlier values.
+#[derive(Clone)]
+struct Peak {
+    event: u64,
+    group: String,
+    lag: i64,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Samples {
+    regular: VecDeque<Sample>,
+    /// Only until the run is live.
+    peaks: Vec<Peak>,
+}
+
+/// By group, for those that have committed an offset.
+fn lags(lab: &Lab, history: &History) -> Vec<(String, i64)> {
+    let lag = |group: GroupView| {
+        let lag = group.lag()?;
+        Some((group.id, lag.max(0)))
+    };
+    history.groups(lab).into_iter().filter_map(lag).collect()
+}
+
+impl Samples {
+    /// Call this after each new event, before it is added to `history`.
+    pub fn update(&mut self, lab: &Lab, history: &History) {
+        let us = lab.elapsed().0 as i64 / SAMPLE_EVERY_US * SAMPLE_EVERY_US;
+        if self.regular.back().is_some_and(|last| last.us == us) {
+            return;
+        }
+        if self.regular.len() == SAMPLES_MAX {
+            self.regular.pop_front();
+        }
+        let (produced, consumed, lag) = (history.produced, history.consumed, lags(lab, history));
+        self.regular.push_back(Sample { event: lab.next_ordinal() - 1, us, produced, consumed, lag });
+    }
+
+    /// As [`Samples::update`], for the peaks between two samples.
+    pub fn update_peaks(&mut self, event: &Event, lab: &Lab, history: &History) {
+        if !event.notes().any(|note| matches!(note, Note::HighWatermark { .. })) {
+            return;
+        }
+        for (group, lag) in lags(lab, history) {
+            if self.peaks.iter().rfind(|peak| peak.group == group).is_none_or(|peak| peak.lag < lag) {
+                self.peaks.push(Peak { event: event.id.ordinal, group, lag });
+            }
+        }
+    }
+
+    /// Keeps the samples of the first `ordinal` events.
+    pub fn truncate(&mut self, ordinal: u64) {
+        self.regular.truncate(self.regular.partition_point(|sample| sample.event < ordinal));
+        self.peaks.retain(|peak| peak.event < ordinal);
+    }
+}
+
+impl Run {
+    /// A group's lag in the first `ordinal` events, oldest first, each with its instant.
+    pub(crate) fn lag_samples(&self, group: &str, ordinal: u64) -> impl DoubleEndedIterator<Item = (i64, i64)> {
+        let samples = self.samples.regular.iter().filter(move |sample| sample.event < ordinal);
+        samples.filter_map(move |sample| Some((sample.us, sample.lag.iter().find(|(id, _)| id == group)?.1)))
+    }
+
+    /// In the first `ordinal` events. A live run has only its samples.
+    pub(crate) fn peak_lag(&self, group: &str, ordinal: u64) -> Option<i64> {
+        let peak = self.samples.peaks.iter().rfind(|peak| peak.event < ordinal && peak.group == group);
+        self.lag_samples(group, ordinal).map(|(_, lag)| lag).chain(peak.map(|peak| peak.lag)).max()
+    }
+
+    /// The last sample at or before `us`, or else the oldest.
+    pub(crate) fn sample(&self, us: i64) -> Option<&Sample> {
+        let samples = &self.samples.regular;
+        samples.get(samples.partition_point(|sample| sample.us <= us).saturating_sub(1))
+    }
+}

@@ -1,0 +1,50 @@
+//! A run between two events, read-only. Scenes and narration are computed from this alone.
+
+use bytes::Bytes;
+
+use super::Run;
+use crate::history::accumulated::History;
+use crate::history::story::{FrameRow, Story};
+use crate::lab::Lab;
+use crate::sim::Event;
+
+#[derive(Clone, Copy)]
+pub(crate) struct Snapshot<'a> {
+    pub lab: &'a Lab,
+    /// Computed at least up to `ordinal`. What it has beyond that is ignored.
+    pub story: &'a Story,
+    /// How many events have happened.
+    pub ordinal: u64,
+    pub(crate) history: &'a History,
+    run: &'a Run,
+}
+
+impl<'a> Snapshot<'a> {
+    /// `lab` and `history` are both at the run's position, or both at its frontier.
+    pub(super) fn new(run: &'a Run, lab: &'a Lab, history: &'a History) -> Snapshot<'a> {
+        Snapshot { lab, story: run.story(), ordinal: lab.world().next_ordinal(), history, run }
+    }
+
+    pub fn is_live(&self) -> bool {
+        self.run.is_live()
+    }
+
+    /// With the size prefix.
+    pub fn frame_bytes(&self, frame: &FrameRow) -> Option<Bytes> {
+        self.run.frame_bytes(frame)
+    }
+
+    /// A group's lag so far, twice a second, each with its instant.
+    pub(crate) fn lag_samples(&self, group: &str) -> impl DoubleEndedIterator<Item = (i64, i64)> {
+        self.run.lag_samples(group, self.ordinal)
+    }
+
+    pub(crate) fn peak_lag(&self, group: &str) -> Option<i64> {
+        self.run.peak_lag(group, self.ordinal)
+    }
+
+    /// An event that has happened, unless a live run has discarded it.
+    pub fn event(&self, ordinal: u64) -> Option<&'a Event> {
+        self.run.event(ordinal).filter(|_| ordinal < self.ordinal)
+    }
+}

@@ -1,0 +1,114 @@
+//! Consumer groups and share groups: members, assignments, committed offsets and lag.
+
+use serde::Serialize;
+
+use super::{CoordinatorView, coordinator, latest_leader, servers};
+use crate::config::broker_key;
+use crate::coordinator::group::{GroupSnapshot, MemberSnapshot};
+use crate::lab::Lab;
+use crate::node::{GroupState, TopicPartition};
+use crate::ordered::BTreeSet;
+use crate::sorting::SharedSort;
+
+/// A group's state at its coordinator, including changes that are not replicated yet.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct GroupView {
+    pub id: String,
+    pub coordinator: CoordinatorView,
+    /// `classic`, `consumer` for KIP-848, or `share`.
+    pub protocol: &'static str,
+    pub state: GroupState,
+    /// `None` until the members have chosen one, or if they leave the choice to the broker.
+    pub assignor: Option<String>,
+    /// The generation of a classic group, or the epoch of a consumer group.
+    pub generation: i32,
+    pub members: Vec<MemberView>,
+    /// Every partition that is assigned or has an offset, sorted.
+    pub offsets: Vec<OffsetView>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct MemberView {
+    pub id: String,
+    /// The client's name in the experiment, unless it sets `client.id`.
+    pub client_id: String,
+    /// The `group.instance.id` of a static member.
+    pub instance_id: Option<String>,
+    /// The member epoch, or the generation in a classic group.
+    pub epoch: i32,
+    /// Includes partitions that the member has yet to revoke.
+    pub assignment: Vec<TopicPartition>,
+    /// What it will own after reconciliation. Equal to `assignment` in a classic group.
+    pub target_assignment: Vec<TopicPartition>,
+}
+
+/// A group's progress in one partition.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct OffsetView {
+    pub partition: TopicPartition,
+    /// The start offset of a share group.
+    pub committed: Option<i64>,
+    /// Sent to a transaction that is still open.
+    pub pending: Option<i64>,
+    /// The high watermark minus the committed offset, as in `kafka-consumer-groups`. `None` if either is unknown.
+    pub lag: Option<i64>,
+}
+
+impl GroupView {
+    pub(crate) fn is_share_group(&self) -> bool {
+        self.protocol == "share"
+    }
+
+    /// The sum over its partitions. `None` until it has committed an offset.
+    pub(crate) fn lag(&self) -> Option<i64> {
+        self.offsets.iter().filter_map(|offset| offset.lag).reduce(i64::saturating_add)
+    }
+}
+
+/// Sorted by id.
+pub(crate) fn groups(lab: &Lab) -> Vec<GroupView> {
+    let snapshots = servers(lab).flat_map(|(node, server)| server.groups().into_iter().map(move |group| (node, group)));
+    let mut groups: Vec<_> = snapshots.filter_map(|(node, snapshot)| group(lab, node, snapshot)).collect();
+    groups.shared_sort_by(|a, b| a.id.cmp(&b.id));
+    groups
+}
+
+fn group(lab: &Lab, node: i32, group: GroupSnapshot) -> Option<GroupView> {
+    let partitions = broker_key!("offsets.topic.num.partitions" as i32);
+    Some(GroupView {
+        coordinator: coordinator(lab, node, &group.group_id, "__consumer_offsets", partitions)?,
+        offsets: offsets(lab, &group),
+        id: group.group_id,
+        protocol: group.group_type,
+        state: group.state,
+        assignor: group.protocol,
+        generation: group.generation,
+        members: group.members.into_iter().map(member).collect(),
+    })
+}
+
+fn member(member: MemberSnapshot) -> MemberView {
+    let MemberSnapshot { member_id: id, client_id, instance_id, epoch, assignment, target_assignment, .. } = member;
+    MemberView { id, client_id, instance_id, epoch, assignment, target_assignment }
+}
+
+fn offsets(lab: &Lab, group: &GroupSnapshot) -> Vec<OffsetView> {
+    let assigned = group.members.iter().flat_map(|member| &member.assignment);
+    let stored = group.offsets.iter().chain(&group.pending_offsets).map(|(partition, _)| partition);
+    let view = |partition: &TopicPartition| {
+        let find =
+            |offsets: &[(TopicPartition, i64)]| offsets.iter().find(|(of, _)| of == partition).map(|found| found.1);
+        let committed = find(&group.offsets);
+        let end = latest_leader(lab, &partition.topic, partition.partition).map(|(_, ends)| ends.high_watermark);
+        let lag = end.zip(committed).map(|(end, committed)| end.saturating_sub(committed));
+        OffsetView { partition: partition.clone(), committed, pending: find(&group.pending_offsets), lag }
+    };
+    assigned.chain(stored).collect::<BTreeSet<_>>().into_iter().map(view).collect()
+}

@@ -1,0 +1,65 @@
+//! The state of a lab's groups, transactions, logs and database.
+
+mod database;
+mod groups;
+mod segments;
+mod transactions;
+
+pub use database::RowView;
+pub(crate) use database::{database, uncommitted_rows};
+pub(crate) use groups::groups;
+pub use groups::{GroupView, MemberView, OffsetView};
+pub(crate) use segments::{batches_from, segments};
+pub(super) use transactions::marker_at;
+pub use transactions::{MarkerView, TransactionView};
+pub(crate) use transactions::{marker, transactions};
+
+use serde::Serialize;
+
+use crate::broker::{PartitionEnds, Server};
+use crate::config::BrokerKey;
+use crate::coordinator::partition_for;
+use crate::disk::MemoryDisk;
+use crate::lab::Lab;
+use crate::sim::{ProcessId, ProcessState};
+
+/// The broker that coordinates a group or a transactional id.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct CoordinatorView {
+    pub node: i32,
+    /// The partition of `__consumer_offsets` or `__transaction_state` that stores the id.
+    pub partition: i32,
+    /// If the broker is down or paused, the view shows its last state until another broker takes over.
+    pub running: bool,
+}
+
+/// Every server with its node id, including those that are down.
+pub(crate) fn servers(lab: &Lab) -> impl Iterator<Item = (i32, &Server<MemoryDisk>)> {
+    lab.servers().iter().filter_map(|(node, process)| Some((*node, lab.world().machine(*process)?.as_server()?)))
+}
+
+/// Of the brokers that consider themselves the partition's leader, the one with the highest leader epoch.
+pub(crate) fn latest_leader<'a>(lab: &'a Lab, topic: &str, partition: i32) -> Option<(i32, PartitionEnds<'a>)> {
+    servers(lab)
+        .filter_map(|(node, server)| Some((node, server.partition_ends(topic, partition)?)))
+        .filter(|(node, ends)| ends.registration.leader == *node)
+        .max_by_key(|(_, ends)| ends.registration.leader_epoch)
+}
+
+/// `node` as the coordinator of `id`, or `None` if another broker has replaced it.
+fn coordinator(lab: &Lab, node: i32, id: &str, topic: &str, partitions: BrokerKey<i32>) -> Option<CoordinatorView> {
+    let process = *lab.servers().get(&node)?;
+    let partition = partition_for(id, lab.world().machine(process)?.as_server()?.config().get(partitions));
+    let running = lab.world().state(process) == ProcessState::Running;
+    (latest_leader(lab, topic, partition)?.0 == node).then_some(CoordinatorView { node, partition, running })
+}
+
+pub(crate) fn client_of(lab: &Lab, process: ProcessId) -> Option<usize> {
+    lab.clients().iter().position(|client| *client == process)
+}
+
+pub(crate) fn node_of(lab: &Lab, process: ProcessId) -> Option<i32> {
+    lab.servers().iter().find(|(_, server)| **server == process).map(|(node, _)| *node)
+}

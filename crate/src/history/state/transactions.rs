@@ -1,0 +1,87 @@
+//! Transactions: the coordinator's state, and the markers in the logs.
+
+use bytes::Bytes;
+use serde::Serialize;
+
+use super::{CoordinatorView, batches_from, coordinator, segments, servers};
+use crate::config::broker_key;
+use crate::lab::Lab;
+use crate::node::TopicPartition;
+use crate::record::{Batch, EndTransactionMarker};
+use crate::sorting::SharedSort;
+
+/// A transactional id's state at its coordinator.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct TransactionView {
+    pub id: String,
+    pub coordinator: CoordinatorView,
+    /// `Empty`, `Ongoing`, `PrepareCommit`, `PrepareAbort`, `CompleteCommit` or `CompleteAbort`.
+    pub state: &'static str,
+    pub producer_id: i64,
+    pub producer_epoch: i16,
+    pub timeout_ms: i32,
+    /// The partitions of the open transaction. Once it is prepared, those that still need their marker.
+    pub partitions: Vec<TopicPartition>,
+}
+
+/// A COMMIT or ABORT control record.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct MarkerView {
+    pub offset: i64,
+    pub committed: bool,
+    pub producer_id: i64,
+    pub producer_epoch: i16,
+    pub leader_epoch: i32,
+}
+
+/// Sorted by id.
+pub(crate) fn transactions(lab: &Lab) -> Vec<TransactionView> {
+    let partitions = broker_key!("transaction.state.log.num.partitions" as i32);
+    let mut views = Vec::new();
+    for (node, server) in servers(lab) {
+        views.extend(server.transactions().into_iter().filter_map(|snapshot| {
+            Some(TransactionView {
+                coordinator: coordinator(lab, node, &snapshot.transactional_id, "__transaction_state", partitions)?,
+                id: snapshot.transactional_id,
+                state: snapshot.state,
+                producer_id: snapshot.producer_id,
+                producer_epoch: snapshot.producer_epoch,
+                timeout_ms: snapshot.timeout_ms,
+                partitions: snapshot.partitions,
+            })
+        }));
+    }
+    views.shared_sort_by(|a, b| a.id.cmp(&b.id));
+    views
+}
+
+/// The marker that the leader of this epoch wrote at an offset, from any replica that has it.
+pub(in crate::history) fn marker_at(
+    lab: &Lab,
+    partition: &TopicPartition,
+    offset: i64,
+    leader_epoch: i32,
+) -> Option<MarkerView> {
+    servers(lab).find_map(|(_, server)| {
+        let segments = segments(server, &partition.topic, partition.partition);
+        let mut earlier = batches_from(&segments, offset).take_while(|batch| batch.base_offset() <= offset);
+        let batch = earlier.find(|batch| batch.base_offset() == offset)?;
+        marker(&batch).filter(|marker| marker.leader_epoch == leader_epoch)
+    })
+}
+
+/// `None` unless it is a control batch with a marker.
+pub(crate) fn marker(batch: &Batch<Bytes>) -> Option<MarkerView> {
+    Some(MarkerView {
+        committed: batch.is_control_batch().then(|| EndTransactionMarker::of(batch))??.committed,
+        offset: batch.base_offset(),
+        producer_id: batch.producer_id(),
+        producer_epoch: batch.producer_epoch(),
+        leader_epoch: batch.partition_leader_epoch(),
+    })
+}

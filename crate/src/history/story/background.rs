@@ -1,0 +1,93 @@
+//! Which frames are background traffic, which is hidden by default.
+
+use super::frames::payload;
+use super::{ShareRecords, StoryBuilder};
+use crate::node::Note;
+use crate::sim::{Events, Frame, Outcome};
+use crate::wire::messages::consumer_group_heartbeat::{ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse};
+use crate::wire::messages::fetch::FetchResponse;
+use crate::wire::messages::heartbeat::HeartbeatResponse;
+use crate::wire::messages::share::fetch::ShareFetchResponse;
+use crate::wire::messages::share::heartbeat::{ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse};
+use crate::wire::{self, ApiKey, Message, RequestFrame};
+
+impl StoryBuilder {
+    /// APIs outside the experiment's focus, unless a console tool calls them, and fetches and heartbeats that change
+    /// nothing. A request and its response are classified together.
+    pub(super) fn is_background(&self, request: &Frame, response: Option<&Frame>, events: &dyn Events) -> bool {
+        let Some(header) = request.header else { return false };
+        let is_from_tool = self.is_terminal(request.from);
+        let in_focus = |key: ApiKey| is_from_tool || self.experiment.focus.apis.iter().any(|api| api == key.name());
+        match ApiKey(header.api_key) {
+            // A heartbeat error makes the member rejoin, so it is shown.
+            ApiKey::HEARTBEAT if in_focus(ApiKey::HEARTBEAT) || in_focus(ApiKey::JOIN_GROUP) => {
+                decode::<HeartbeatResponse>(response, events).is_some_and(|response| response.error_code == 0)
+            }
+            // A reader can add a share consumer to any experiment, so a focus on fetches includes its requests.
+            key @ (ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE) if in_focus(key) || in_focus(ApiKey::FETCH) => {
+                payload(request, events).and_then(ShareRecords::acknowledged).is_none()
+                    && (key == ApiKey::SHARE_ACKNOWLEDGE
+                        || decode(response, events).as_ref().is_none_or(is_empty_share_fetch))
+            }
+            key @ ApiKey::SHARE_GROUP_HEARTBEAT if in_focus(key) || in_focus(ApiKey::CONSUMER_GROUP_HEARTBEAT) => {
+                is_idle_share_heartbeat(request, response, events).unwrap_or(false)
+            }
+            key if !in_focus(key) => true,
+            ApiKey::FETCH => {
+                replicates_internal_topics(response, events) || self.is_idle_fetch(request, response, events)
+            }
+            ApiKey::CONSUMER_GROUP_HEARTBEAT => is_idle_heartbeat(request, response, events).unwrap_or(false),
+            _ => false,
+        }
+    }
+
+    fn is_idle_fetch(&self, request: &Frame, response: Option<&Frame>, events: &dyn Events) -> bool {
+        // An experiment that configures long polling needs its empty responses shown.
+        if ["fetch.max.wait.ms", "fetch.min.bytes"].iter().any(|key| self.sets(request.from, key)) {
+            return false;
+        }
+        // At the present of a live run, every follower and consumer has a fetch that is still waiting.
+        let Some(response) = decode::<FetchResponse>(response, events) else { return self.is_live };
+        response.responses.iter().flat_map(|topic| &topic.partitions).all(|partition| {
+            partition.error_code == 0 && partition.records.as_ref().is_none_or(|records| records.size_in_bytes() == 0)
+        })
+    }
+}
+
+/// Whether a follower appends to internal topics, and to no other, when this Fetch response arrives.
+fn replicates_internal_topics(response: Option<&Frame>, events: &dyn Events) -> bool {
+    let Some(Outcome::Delivered { event, .. }) = response.map(|response| response.outcome) else { return false };
+    let notes = events.get(event).into_iter().flat_map(|event| event.notes());
+    let internal = notes.filter_map(|note| match note {
+        Note::Appended { partition, .. } => Some(partition.topic.starts_with("__")),
+        _ => None,
+    });
+    internal.reduce(|all, this| all && this).unwrap_or(false)
+}
+
+/// Whether a KIP-848 heartbeat neither joins nor leaves, and carries no subscription, assignment or error.
+fn is_idle_heartbeat(request: &Frame, response: Option<&Frame>, events: &dyn Events) -> Option<bool> {
+    let response: ConsumerGroupHeartbeatResponse = decode(response, events)?;
+    let request: ConsumerGroupHeartbeatRequest = RequestFrame::new(payload(request, events)?).ok()?.read()?;
+    let subscribes = request.subscribed_topic_names.is_some() || request.subscribed_topic_regex.is_some();
+    let assigns = request.topic_partitions.is_some() || response.assignment.is_some();
+    Some(request.member_epoch > 0 && response.error_code == 0 && !subscribes && !assigns)
+}
+
+fn is_idle_share_heartbeat(request: &Frame, response: Option<&Frame>, events: &dyn Events) -> Option<bool> {
+    let request: ShareGroupHeartbeatRequest = RequestFrame::new(payload(request, events)?).ok()?.read()?;
+    let response: Option<ShareGroupHeartbeatResponse> = decode(response, events);
+    let is_unchanged = response.is_none_or(|response| response.error_code == 0 && response.assignment.is_none());
+    Some(request.member_epoch > 0 && request.subscribed_topic_names.is_none() && is_unchanged)
+}
+
+fn is_empty_share_fetch(response: &ShareFetchResponse) -> bool {
+    let mut partitions = response.responses.iter().flat_map(|topic| &topic.partitions);
+    response.error_code == 0
+        && partitions.all(|partition| partition.error_code == 0 && partition.acquired_records.is_empty())
+}
+
+fn decode<M: Message>(response: Option<&Frame>, events: &dyn Events) -> Option<M> {
+    let response = response?;
+    Some(wire::decode_response(&payload(response, events)?, response.header?.api_version).ok()?.1)
+}

@@ -1,0 +1,144 @@
+//! Builds a story one event at a time. Rows are only appended, so their ids are stable; a row may be completed later,
+//! when a frame arrives or a record is acknowledged.
+
+use std::sync::Arc;
+
+use super::coordination::Labeler;
+use super::frames::FrameState;
+use super::records::RecordIndex;
+use super::topology::PartitionState;
+use super::{LineChange, Stop, Story, since};
+use crate::experiment::Experiment;
+use crate::history::recording::{JavaNote, Processing};
+use crate::lab::Lab;
+use crate::node::{Instant, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::runner::ProgramNote;
+use crate::sim::{Event, EventKind, Events, Frames, Invariants, ProcessId};
+
+/// Further violations of invariants are not listed.
+const VIOLATIONS_MAX: usize = 1_000;
+
+#[derive(Clone)]
+pub(crate) struct StoryBuilder {
+    pub(crate) story: Story,
+    /// A live run shows every user topic and added node, whatever the experiment's focus.
+    pub(crate) is_live: bool,
+    pub(super) experiment: Arc<Experiment>,
+    pub(super) begun: Instant,
+    /// Every frame, including those between processes that have no lane.
+    pub(super) frames: Frames,
+    pub(super) invariants: Invariants,
+    /// The processes that have been considered for a lane, each with its lane if it has one.
+    pub(super) processes: BTreeMap<ProcessId, Option<usize>>,
+    /// The lanes without a program: console tools, real clients and a host's own.
+    pub(super) terminals: Vec<usize>,
+    /// Parallel to the story's lanes: whether the client was closed and has not started again.
+    pub(super) closed: Vec<bool>,
+    /// Indices into the story's partitions.
+    pub(super) partition_index: BTreeMap<TopicPartition, usize>,
+    /// Parallel to the story's partitions.
+    pub(super) partitions: Vec<PartitionState>,
+    /// The outages of processes that are paused now.
+    pub(super) paused: Vec<usize>,
+    /// By client: the event of its first call.
+    pub(super) first_calls: BTreeMap<usize, u64>,
+    /// By client: the settings with which a Java program has created it last.
+    pub(super) created_configs: BTreeMap<usize, BTreeMap<String, String>>,
+    pub(super) records: RecordIndex,
+    pub(super) rows: FrameState,
+    pub(super) labeler: Labeler,
+}
+
+impl StoryBuilder {
+    /// An empty story of the run whose t = 0 is `begun`.
+    pub(crate) fn new(lab: &Lab, begun: Instant) -> StoryBuilder {
+        let mut builder = StoryBuilder {
+            story: Story::default(),
+            experiment: lab.experiment().clone(),
+            begun,
+            frames: Frames::default(),
+            invariants: Invariants::default(),
+            is_live: false,
+            processes: BTreeMap::new(),
+            terminals: Vec::new(),
+            closed: Vec::new(),
+            partition_index: BTreeMap::new(),
+            partitions: Vec::new(),
+            paused: Vec::new(),
+            first_calls: BTreeMap::new(),
+            created_configs: BTreeMap::new(),
+            records: RecordIndex::default(),
+            rows: FrameState::default(),
+            labeler: Labeler::default(),
+        };
+        builder.add_declared_lanes(lab);
+        builder.add_declared_partitions();
+        builder
+    }
+
+    /// Adds the next event. `lab` is at or after it, and `events` has the earlier ones.
+    pub(crate) fn observe(&mut self, event: &Event, lab: &Lab, events: &dyn Events, processing: &[Processing]) {
+        let (ordinal, at) = (event.id.ordinal, self.at(event));
+        if self.story.events.end == 0 {
+            (self.story.events.start, self.story.start) = (ordinal, at.min(0));
+        }
+        (self.story.events.end, self.story.end) = (ordinal + 1, at);
+        self.frames.absorb(event);
+        self.invariants.observe(event);
+        for violation in self.invariants.take_violations().into_iter().take(VIOLATIONS_MAX - self.story.broken.len()) {
+            self.story.broken.push(violation);
+            self.story.violation_times.push(at);
+        }
+        self.observe_process(event, lab);
+        self.observe_partitions(event);
+        self.observe_outages(event);
+        self.observe_records(event, lab, events);
+        self.observe_marks(event, lab);
+        self.mark_processed(processing);
+        self.observe_frames(event, events);
+        // A real client can have thousands in flight. Its story is read only after `Session::simulate`, which does this.
+        if !lab.is_hosted() {
+            self.extend_frames_in_flight();
+        }
+        if let EventKind::Line { program, line } = event.what {
+            self.story.lines.entry(program as usize).or_default().push(LineChange { event: ordinal, line });
+        }
+    }
+
+    /// Adds what the Java programs did during the last event.
+    pub(in crate::history) fn observe_java(&mut self, notes: &[JavaNote]) {
+        for JavaNote { event, owner, note } in notes.iter().cloned() {
+            match note {
+                ProgramNote::Operation { .. } => {}
+                ProgramNote::Stopped(at) => self.story.stops.push(Stop { event, client: owner, at }),
+                ProgramNote::Created { client, config } => _ = self.created_configs.insert(client, config),
+            }
+        }
+    }
+
+    pub(super) fn at(&self, event: &Event) -> i64 {
+        since(self.begun, event.at)
+    }
+
+    pub(super) fn lane(&self, process: ProcessId) -> Option<usize> {
+        *self.processes.get(&process)?
+    }
+
+    /// The index of a lane's client in the experiment; `None` for a server.
+    pub(super) fn client(&self, lane: usize) -> Option<usize> {
+        self.story.lanes.get(lane)?.client
+    }
+
+    /// Whether the process is a client for which the experiment or a Java program sets this key.
+    pub(super) fn sets(&self, process: ProcessId, key: &str) -> bool {
+        let Some(client) = self.lane(process).and_then(|lane| self.client(lane)) else { return false };
+        let declared = || Some(&self.experiment.clients.get(client)?.config);
+        self.created_configs.get(&client).or_else(declared).is_some_and(|config| config.contains_key(key))
+    }
+
+    /// Whether the lane is a client that its program had not called by this event. All its traffic is background.
+    pub(super) fn is_idle(&self, lane: usize, event: u64) -> bool {
+        self.client(lane).is_some_and(|client| self.first_calls.get(&client).is_none_or(|called| event < *called))
+    }
+}

@@ -1,0 +1,231 @@
+//! Marks for groups and transactions: what coordinators decide, and what programs call and process.
+
+use super::{MarkEvent, RecordSpan, ShareDelivery, StoryBuilder};
+use crate::history::recording::Processing;
+use crate::lab::Lab;
+use crate::node::{
+    AcknowledgeType, CallId, Command, EffectKind, Note, RecordState, RemovalReason, Reply, SeekTo, ShareTransition,
+    SubscribeTo, TopicPartition, TransactionCommand, TransitionCause,
+};
+use crate::ordered::BTreeMap;
+
+/// A mark before it has an event and a lane.
+pub(super) struct Label {
+    pub(super) what: MarkEvent,
+    pub(super) background: bool,
+}
+
+/// Which of a call's replies get a mark.
+#[derive(Clone, Copy)]
+struct MarkedReplies {
+    failure: bool,
+    /// The mark for `Reply::Done`, which does not identify the command.
+    completion: Option<Completion>,
+}
+
+#[derive(Clone, Copy)]
+enum Completion {
+    Flushed,
+    Closed,
+}
+
+/// Makes labels from the commands and effects of a run, given in order.
+#[derive(Clone, Default)]
+pub(super) struct Labeler {
+    /// By member id: its client id, or the name of a real client's card.
+    member_names: BTreeMap<String, String>,
+    /// By group.
+    committed: BTreeMap<String, BTreeMap<TopicPartition, i64>>,
+    /// By lane.
+    calls: BTreeMap<(usize, CallId), MarkedReplies>,
+}
+
+impl Labeler {
+    pub(super) fn command(&mut self, lane: usize, call: CallId, command: &Command, in_group: bool) -> Option<Label> {
+        let text = java_call(command);
+        let completion = match command {
+            Command::Flush => Some(Completion::Flushed),
+            Command::Close { .. } => Some(Completion::Closed),
+            _ => None,
+        };
+        let failure = text.is_some() || matches!(command, Command::Poll { .. });
+        self.calls.insert((lane, call), MarkedReplies { failure, completion });
+        // Without a group, a seek is usually how `drain` starts reading.
+        let background = matches!(command, Command::Seek { .. }) && !in_group;
+        Some(Label { what: MarkEvent::Called { call: text? }, background })
+    }
+
+    pub(super) fn retain_calls(&mut self, is_kept: impl Fn(usize, CallId) -> bool) {
+        self.calls.retain(|(lane, call), _| is_kept(*lane, *call));
+    }
+
+    /// The mark for a call that has completed, if it gets one.
+    pub(super) fn completion(&mut self, lane: usize, call: CallId) -> Option<MarkEvent> {
+        Some(match self.calls.get_mut(&(lane, call))?.completion.take()? {
+            Completion::Flushed => MarkEvent::Flushed,
+            Completion::Closed => MarkEvent::Closed,
+        })
+    }
+
+    pub(super) fn effect(&mut self, lane: usize, effect: &EffectKind, lab: &Lab) -> Option<Label> {
+        match effect {
+            EffectKind::Note(note) => self.note(note, lab),
+            EffectKind::Reply(call, reply) => reply_label(*self.calls.get(&(lane, *call))?, reply),
+            _ => None,
+        }
+    }
+
+    fn member_name<'a>(&'a self, id: &'a String, lab: &'a Lab) -> &'a String {
+        real_member(lab, id).or(self.member_names.get(id)).unwrap_or(id)
+    }
+
+    fn note(&mut self, note: &Note, lab: &Lab) -> Option<Label> {
+        let member = |id: &String| self.member_name(id, lab).clone();
+        let mut background = false;
+        let what = match note {
+            Note::GroupStateChanged { group, state, generation } => {
+                MarkEvent::GroupState { group: group.clone(), state: *state, generation: *generation }
+            }
+            Note::MemberJoined { member_id, client_id, .. } => {
+                let name = real_member(lab, member_id).unwrap_or(client_id);
+                self.member_names.insert(member_id.clone(), name.clone());
+                MarkEvent::MemberJoined { member: name.clone() }
+            }
+            Note::MemberRemoved { member_id, reason, .. } => removal(*reason, member(member_id)),
+            Note::MemberAssigned { member_id, generation, partitions, .. } => MarkEvent::MemberAssigned {
+                member: member(member_id),
+                partitions: names(partitions),
+                generation: *generation,
+            },
+            Note::OffsetCommitted { partition, offset, producer_id: Some(_), .. } => {
+                MarkEvent::OffsetPending { partition: name(partition), committed_offset: *offset }
+            }
+            Note::OffsetCommitted { group, partition, offset, .. } => {
+                // Auto-commit repeats an unchanged offset.
+                let committed = self.committed.entry(group.clone()).or_default();
+                background = committed.insert(partition.clone(), *offset) == Some(*offset);
+                MarkEvent::OffsetCommitted { partition: name(partition), committed_offset: *offset }
+            }
+            Note::OffsetDeleted { group, partition } => {
+                self.committed.entry(group.clone()).or_default().remove(partition);
+                MarkEvent::OffsetDeleted { partition: name(partition) }
+            }
+            Note::ShareStartOffset { group, partition, offset } => {
+                MarkEvent::StartOffset { group: group.clone(), partition: name(partition), offset: *offset }
+            }
+            Note::TransactionStateChanged { transactional_id, state, producer_epoch, .. } => {
+                MarkEvent::TransactionState {
+                    transactional_id: transactional_id.clone(),
+                    state: state.clone(),
+                    producer_epoch: *producer_epoch,
+                }
+            }
+            Note::TransactionTimedOut { transactional_id, timeout_ms } => {
+                MarkEvent::TransactionTimedOut { transactional_id: transactional_id.clone(), ms: (*timeout_ms).into() }
+            }
+            Note::InternalTopicNotCreated { error, .. } | Note::CoordinatorLoadFailed { error, .. } => {
+                MarkEvent::CoordinatorFailed { error: error.clone() }
+            }
+            _ => return None,
+        };
+        Some(Label { what, background })
+    }
+}
+
+/// The name of the real client that uses this member id.
+pub(crate) fn real_member<'a>(lab: &'a Lab, member_id: &str) -> Option<&'a String> {
+    Some(&lab.real_member(member_id)?.name)
+}
+
+fn removal(reason: RemovalReason, member: String) -> MarkEvent {
+    match reason {
+        RemovalReason::Left => MarkEvent::MemberLeft { member },
+        RemovalReason::SessionTimeout => MarkEvent::SessionTimedOut { member },
+        RemovalReason::RebalanceTimeout => MarkEvent::RebalanceTimedOut { member },
+        RemovalReason::Replaced => MarkEvent::MemberReplaced { member },
+        RemovalReason::GroupFull => MarkEvent::GroupFull { member },
+    }
+}
+
+/// `None` for commands that have their own marks or only read state.
+fn java_call(command: &Command) -> Option<String> {
+    Some(match command {
+        Command::Subscribe { to: SubscribeTo::Topics(topics), .. } => format!("subscribe({})", topics.join(", ")),
+        Command::Subscribe { to: SubscribeTo::Pattern(pattern), .. } => format!("subscribe({pattern})"),
+        Command::Unsubscribe => "unsubscribe()".into(),
+        Command::CommitSync { .. } => "commitSync()".into(),
+        Command::CommitAsync { .. } => "commitAsync()".into(),
+        Command::Acknowledge { partition, offset, kind } => {
+            format!("acknowledge({} @{offset}, {})", name(partition), format!("{kind:?}").to_ascii_uppercase())
+        }
+        Command::OffsetsForTimes { .. } => "offsetsForTimes()".into(),
+        Command::Seek { partition, to: SeekTo::Offset(offset) } => format!("seek({}, {offset})", name(partition)),
+        Command::Seek { to: SeekTo::Beginning, .. } => "seekToBeginning()".into(),
+        Command::Seek { to: SeekTo::End, .. } => "seekToEnd()".into(),
+        Command::Transaction(TransactionCommand::Init) => "initTransactions()".into(),
+        Command::Transaction(TransactionCommand::Begin) => "beginTransaction()".into(),
+        Command::Transaction(TransactionCommand::SendOffsets { .. }) => "sendOffsetsToTransaction()".into(),
+        Command::Transaction(TransactionCommand::Commit) => "commitTransaction()".into(),
+        Command::Transaction(TransactionCommand::Abort) => "abortTransaction()".into(),
+        _ => return None,
+    })
+}
+
+fn reply_label(marked: MarkedReplies, reply: &Reply) -> Option<Label> {
+    let what = match reply {
+        Reply::Rebalance { event, partitions } => {
+            MarkEvent::ListenerCalled { event: *event, partitions: names(partitions) }
+        }
+        Reply::Failed(exception) | Reply::Threw(exception) if marked.failure => {
+            MarkEvent::CallFailed { exception: exception.class, message: exception.message.clone() }
+        }
+        _ => return None,
+    };
+    Some(Label { what, background: false })
+}
+
+impl StoryBuilder {
+    pub(super) fn mark_transition(&mut self, lane: usize, transition: &ShareTransition, lab: &Lab) {
+        let variant = match transition.cause {
+            TransitionCause::Fetched => MarkEvent::Acquired,
+            TransitionCause::Acknowledged(AcknowledgeType::Accept) => MarkEvent::Accepted,
+            TransitionCause::Acknowledged(AcknowledgeType::Release) => MarkEvent::Released,
+            TransitionCause::Acknowledged(AcknowledgeType::Reject) => MarkEvent::Rejected,
+            TransitionCause::Acknowledged(AcknowledgeType::Renew) => MarkEvent::LockRenewed,
+            TransitionCause::LockExpired => MarkEvent::LockExpired,
+            TransitionCause::SessionClosed => MarkEvent::ShareSessionClosed,
+            TransitionCause::Loaded | TransitionCause::Gap => return,
+        };
+        let ShareTransition { partition, first_offset, last_offset, delivery_count, member_id, .. } = transition;
+        let delivery = ShareDelivery {
+            member: self.labeler.member_name(member_id, lab).clone(),
+            range: RecordSpan { partition: name(partition), first: *first_offset, last: *last_offset },
+            delivery_count: *delivery_count,
+        };
+        self.mark(lane, variant(delivery.clone()), false);
+        let is_rejected = transition.cause == TransitionCause::Acknowledged(AcknowledgeType::Reject);
+        if transition.state == RecordState::Archived && !is_rejected {
+            self.mark(lane, MarkEvent::Archived(delivery), false);
+        }
+    }
+
+    /// One mark for each range of consecutive offsets that a program processes in the latest event.
+    pub(super) fn mark_processed(&mut self, processing: &[Processing]) {
+        for Processing { client, records, .. } in processing {
+            for range in records.chunk_by(|a, b| a.partition == b.partition && a.offset + 1 == b.offset) {
+                let Some(lane) = self.story.lanes.iter().position(|lane| lane.client == Some(*client)) else { break };
+                let (first, last) = (range[0].offset, range[range.len() - 1].offset);
+                let range = RecordSpan { partition: name(&range[0].partition), first, last };
+                self.mark(lane, MarkEvent::Processed { range }, false);
+            }
+        }
+    }
+}
+
+fn name(partition: &TopicPartition) -> String {
+    format!("{}-{}", partition.topic, partition.partition)
+}
+
+fn names(partitions: &[TopicPartition]) -> Vec<String> {
+    partitions.iter().map(name).collect()
+}

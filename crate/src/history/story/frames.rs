@@ -1,0 +1,267 @@
+//! The arrows of the diagram: Kafka frames, and the TCP segments that open and close connections.
+
+use bytes::Bytes;
+
+use super::{StoryBuilder, since};
+use crate::disk::Slice;
+use crate::node::{CloseReason, ConnId, EffectKind, Input, OpenedBy};
+use crate::ordered::BTreeMap;
+use crate::sim::{Cause, Event, EventKind, Events, Frame, Frames, Outcome, ProcessId};
+use crate::wire::frame::without_prefix;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+pub enum FrameKind {
+    Request = 0,
+    Response = 1,
+    Syn = 2,
+    Fin = 3,
+    Rst = 4,
+}
+
+/// Where a row's bytes are.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FrameSource {
+    /// Sent by `write`. `bytes` is the same, except for a duplicated frame, where it is the original write.
+    Written { write: Cause, bytes: Cause },
+    /// A TCP control segment, without a payload.
+    Control,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct FrameRow {
+    pub source: FrameSource,
+    /// The event that sent it.
+    pub event: u64,
+    /// The event at which it arrived or was lost. `None` while it is in flight.
+    pub ended: Option<u64>,
+    pub conn: u64,
+    pub from: usize,
+    pub to: usize,
+    pub sent: i64,
+    pub end: i64,
+    /// 0: still in flight at the story's last event, 1: delivered, 2: lost.
+    pub outcome: u8,
+    pub kind: FrameKind,
+    pub api_key: i16,
+    pub api_version: i16,
+    pub correlation_id: i32,
+    pub size: u64,
+    /// The ids of the first and last record that it carries, or −1.
+    pub records: (i64, i64),
+    pub background: bool,
+}
+
+impl FrameRow {
+    /// The event in which it arrived, unless it is lost or still in flight.
+    pub(crate) fn delivered_in(&self) -> Option<u64> {
+        self.ended.filter(|_| self.outcome == DELIVERED)
+    }
+
+    /// The effect that sent it. `None` for a TCP control segment.
+    pub fn write(&self) -> Option<Cause> {
+        match self.source {
+            FrameSource::Written { write, .. } => Some(write),
+            FrameSource::Control => None,
+        }
+    }
+
+    /// With the size prefix.
+    pub(crate) fn sent_bytes(&self, events: &dyn Events) -> Option<Bytes> {
+        let FrameSource::Written { bytes, .. } = self.source else { return None };
+        sent_bytes(events.get(bytes.event)?, bytes)
+    }
+
+    /// Without the size prefix.
+    pub(crate) fn payload(&self, events: &dyn Events) -> Option<Bytes> {
+        Some(without_prefix(&self.sent_bytes(events)?))
+    }
+}
+
+pub(crate) const IN_FLIGHT: u8 = 0;
+pub(crate) const DELIVERED: u8 = 1;
+const LOST: u8 = 2;
+
+/// The connection number of a refused attempt, which has none.
+const NO_CONNECTION: u64 = u64::MAX >> 12;
+
+#[derive(Clone, Default)]
+pub(super) struct FrameState {
+    /// How many of the world's frames have been considered for a row.
+    seen: usize,
+    /// By index into the world's frames: the id of its row, if it has one.
+    in_flight: BTreeMap<usize, Option<usize>>,
+    /// The process at each end, for segments that name only the connection.
+    ends: BTreeMap<ConnId, ProcessId>,
+    /// By process: the peer that refused its latest connection attempt.
+    refusers: BTreeMap<ProcessId, ProcessId>,
+}
+
+impl FrameState {
+    /// Drops the connections that `frames` has pruned.
+    pub(super) fn prune(&mut self, frames: &Frames) {
+        self.ends.retain(|conn, _| frames.has_connection(*conn));
+    }
+}
+
+impl StoryBuilder {
+    pub(super) fn observe_frames(&mut self, event: &Event, events: &dyn Events) {
+        for index in std::mem::replace(&mut self.rows.seen, self.frames.count())..self.rows.seen {
+            let row = self.add_row(index);
+            self.rows.in_flight.insert(index, row);
+            self.update_background(index, events);
+        }
+        match event.what {
+            // A lost frame takes its duplicate with it.
+            EventKind::Lost { .. } => {
+                for index in Vec::from_iter(self.rows.in_flight.keys().copied()) {
+                    self.complete(index, events);
+                }
+            }
+            EventKind::Handled { input: Input::Bytes { .. }, .. } => {
+                event.cause.and_then(|write| self.complete(self.frames.index_of(write)?, events));
+            }
+            _ => {}
+        }
+        self.add_control_row(event, events);
+    }
+
+    /// Makes the rows of the frames in flight end at the story's last event.
+    pub(crate) fn extend_frames_in_flight(&mut self) {
+        let now = self.story.end;
+        for id in self.rows.in_flight.values().flatten() {
+            if let Some(row) = self.story.frame_mut(*id) {
+                row.end = now;
+            }
+        }
+    }
+
+    /// Returns the row's id.
+    fn add_row(&mut self, index: usize) -> Option<usize> {
+        let frame = self.frames.get(index)?;
+        let (from, to, id) = (self.lane(frame.from)?, self.lane(frame.to)?, self.story.counts().frames);
+        let is_response = frame.header.is_some_and(|header| header.answers.is_some());
+        let original = frame.copy_of.and_then(|write| self.frames.index_of(write)).unwrap_or(index);
+        self.story.writes.push((frame.write, id));
+        self.story.frames.push(FrameRow {
+            source: FrameSource::Written { write: frame.write, bytes: frame.copy_of.unwrap_or(frame.write) },
+            event: frame.write.event.ordinal,
+            ended: None,
+            conn: frame.conns.0.0 / 2,
+            from,
+            to,
+            sent: since(self.begun, frame.sent_at),
+            end: self.story.end,
+            outcome: IN_FLIGHT,
+            kind: if is_response { FrameKind::Response } else { FrameKind::Request },
+            api_key: frame.header.map_or(-1, |header| header.api_key),
+            api_version: frame.header.map_or(-1, |header| header.api_version),
+            correlation_id: frame.header.map_or(-1, |header| header.correlation_id),
+            size: frame.size,
+            records: self.records.range_in(original).unwrap_or((-1, -1)),
+            background: false,
+        });
+        Some(id)
+    }
+
+    /// Ends the row of a frame that was in flight, if it has arrived or is lost.
+    fn complete(&mut self, index: usize, events: &dyn Events) -> Option<()> {
+        let (outcome, ended) = match self.frames.get(index)?.outcome {
+            Outcome::Pending => return None,
+            Outcome::Delivered { event, .. } => (DELIVERED, event.ordinal),
+            Outcome::Lost { event, .. } => (LOST, event.ordinal),
+        };
+        let now = self.story.end;
+        if let Some(row) = self.rows.in_flight.remove(&index)?.and_then(|id| self.story.frame_mut(id)) {
+            (row.end, row.outcome, row.ended) = (now, outcome, Some(ended));
+        }
+        if outcome == LOST {
+            self.mark_records_lost(index, ended);
+        }
+        self.update_background(index, events);
+        Some(())
+    }
+
+    /// Updates a frame's row and, if it is a response, its request's.
+    fn update_background(&mut self, index: usize, events: &dyn Events) {
+        let Some(frame) = self.frames.get(index) else { return };
+        let Some(row) = self.story.frame_written(frame.write) else { return };
+        let request = frame.header.and_then(|header| self.frames.by_write(header.answers?));
+        let background = self.is_background(request.unwrap_or(frame), request.and(Some(frame)), events);
+        let request_row = request.and_then(|request| self.story.frame_written(request.write));
+        for row in std::iter::once(row).chain(request_row) {
+            let has_idle_end = self.story.frame(row).is_some_and(|frame| self.has_idle_end(frame));
+            if let Some(frame) = self.story.frame_mut(row) {
+                frame.background = background && frame.outcome != LOST || has_idle_end;
+            }
+        }
+    }
+
+    fn has_idle_end(&self, frame: &FrameRow) -> bool {
+        self.is_idle(frame.from, frame.event) || self.is_idle(frame.to, frame.event)
+    }
+
+    /// Connection attempts, refusals, resets and orderly closes. Each becomes known when it arrives.
+    fn add_control_row(&mut self, event: &Event, events: &dyn Events) -> Option<()> {
+        let cause = events.get(event.cause?.event)?;
+        let (from, to, conn, kind, background) = match &event.what {
+            EventKind::Handled { process, input: Input::Opened { conn, by, .. }, .. } => {
+                self.rows.ends.insert(*conn, *process);
+                let opener = cause.process().filter(|_| matches!(by, OpenedBy::Listener(_)))?;
+                (opener, *process, conn.0 / 2, FrameKind::Syn, true)
+            }
+            EventKind::ConnectRefused { process, by } => {
+                self.rows.refusers.insert(*by, *process);
+                (*by, *process, NO_CONNECTION, FrameKind::Syn, true)
+            }
+            EventKind::Handled { process, input: Input::ConnectFailed { why: CloseReason::Refused, .. }, .. } => {
+                (self.rows.refusers.remove(process)?, *process, NO_CONNECTION, FrameKind::Rst, true)
+            }
+            EventKind::Handled { process, input: Input::Closed { conn, why }, .. } => {
+                let peer = *self.rows.ends.get(&ConnId(conn.0 ^ 1))?;
+                let reset = *why == CloseReason::Reset;
+                (peer, *process, conn.0 / 2, if reset { FrameKind::Rst } else { FrameKind::Fin }, !reset)
+            }
+            _ => return None,
+        };
+        let row = FrameRow {
+            source: FrameSource::Control,
+            event: cause.id.ordinal,
+            ended: Some(event.id.ordinal),
+            conn,
+            from: self.lane(from)?,
+            to: self.lane(to)?,
+            sent: self.at(cause),
+            end: self.at(event),
+            outcome: DELIVERED,
+            kind,
+            api_key: -1,
+            api_version: -1,
+            correlation_id: -1,
+            size: 0,
+            records: (-1, -1),
+            background,
+        };
+        self.story.frames.push(FrameRow { background: background || self.has_idle_end(&row), ..row });
+        Some(())
+    }
+}
+
+/// A frame without its size prefix.
+pub(super) fn payload(frame: &Frame, events: &dyn Events) -> Option<Bytes> {
+    let write = frame.copy_of.unwrap_or(frame.write);
+    Some(without_prefix(&sent_bytes(events.get(write.event)?, write)?))
+}
+
+/// The bytes that one effect of an event sent. `None` if any chunk is a file region.
+pub(crate) fn sent_bytes(event: &Event, write: Cause) -> Option<Bytes> {
+    let effect = event.effects().get(write.effect? as usize)?;
+    let EffectKind::Send { chunks, .. } = &effect.kind else { return None };
+    let mut bytes = Vec::new();
+    for chunk in chunks {
+        let Slice::Bytes(chunk) = chunk else { return None };
+        bytes.extend_from_slice(chunk);
+    }
+    Some(bytes.into())
+}

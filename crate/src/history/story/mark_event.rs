@@ -1,0 +1,298 @@
+//! What happened at a mark. The page has a text for each variant.
+
+use serde::Serialize;
+
+use crate::history::fault::{FaultEvent, NamedError};
+use crate::history::kinds::MarkKind;
+use crate::node::{GroupState, RebalanceEvent};
+
+/// An event on a lane.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct MarkRow {
+    pub event: u64,
+    pub at: i64,
+    pub lane: usize,
+    pub what: MarkEvent,
+    /// Index into the story's partitions, for a mark about a log.
+    pub partition: Option<usize>,
+    /// Whether it is hidden by default.
+    pub background: bool,
+}
+
+/// A `member` is a client id, or the name of a real client's card. A `partition` is Kafka's name for it, such as `orders-0`,
+/// and an `exception` is a class name.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(tag = "type", rename_all = "kebab-case", rename_all_fields = "camelCase")]
+pub(crate) enum MarkEvent {
+    Fault {
+        fault: FaultEvent,
+        #[serde(skip)]
+        kind: MarkKind,
+        /// Which of the lane's real clients sent the frame.
+        #[serde(skip)]
+        real_sender: Option<usize>,
+    },
+    // --- clients ---
+    SendCalled {
+        record_id: Option<usize>,
+    },
+    /// There is no offset with acks=0.
+    Ok {
+        record_id: Option<usize>,
+        offset: Option<i64>,
+    },
+    Failed {
+        record_id: usize,
+        exception: &'static str,
+        message: String,
+        /// Of the exception's whole text, among the story's strings.
+        #[serde(skip)]
+        text_id: usize,
+    },
+    WaitingForMetadata {
+        record_id: Option<usize>,
+    },
+    BatchExpired {
+        records: u32,
+        ms: i64,
+    },
+    BatchRetried {
+        attempt: u32,
+        error: NamedError,
+    },
+    Rebootstrapped,
+    Disconnected,
+    /// As in Kafka, a bootstrap server has a negative id.
+    ConnectionFailed {
+        node_id: i32,
+    },
+    /// The offset is the first record's.
+    Polled {
+        records: usize,
+        offset: Option<i64>,
+    },
+    Flushed,
+    Closed,
+    Configured {
+        setting: String,
+    },
+    /// The call is written in Java.
+    Called {
+        call: String,
+    },
+    ListenerCalled {
+        #[cfg_attr(target_arch = "wasm32", tsify(type = r#""Assigned" | "Revoked" | "Lost""#))]
+        event: RebalanceEvent,
+        partitions: Vec<String>,
+    },
+    CallFailed {
+        exception: &'static str,
+        message: String,
+    },
+    Processed {
+        range: RecordSpan,
+    },
+    // --- logs; the row has their partition ---
+    Appended {
+        offset: i64,
+        last_offset: i64,
+    },
+    CommitMarker {
+        offset: i64,
+        last_offset: i64,
+    },
+    AbortMarker {
+        offset: i64,
+        last_offset: i64,
+    },
+    /// The offset is that of the batch that is already in the log.
+    DuplicateBatch {
+        offset: i64,
+    },
+    Refused {
+        error: NamedError,
+    },
+    HighWatermark {
+        offset: i64,
+    },
+    /// Recovery truncated the bytes.
+    LogLoaded {
+        log_end_offset: i64,
+        bytes: u64,
+    },
+    BecameLeader {
+        leader_epoch: i32,
+    },
+    Truncated {
+        log_end_offset: i64,
+        previous_end_offset: i64,
+    },
+    // --- nodes ---
+    TopicCreated {
+        partitions: i32,
+    },
+    Serving,
+    ConnectionRefused,
+    ProducerIdAssigned {
+        producer_id: i64,
+    },
+    // --- coordinators ---
+    GroupState {
+        group: String,
+        state: GroupState,
+        generation: i32,
+    },
+    MemberJoined {
+        member: String,
+    },
+    MemberLeft {
+        member: String,
+    },
+    SessionTimedOut {
+        member: String,
+    },
+    RebalanceTimedOut {
+        member: String,
+    },
+    MemberReplaced {
+        member: String,
+    },
+    GroupFull {
+        member: String,
+    },
+    MemberAssigned {
+        member: String,
+        partitions: Vec<String>,
+        generation: i32,
+    },
+    OffsetCommitted {
+        partition: String,
+        committed_offset: i64,
+    },
+    /// An offset commit in an open transaction.
+    OffsetPending {
+        partition: String,
+        committed_offset: i64,
+    },
+    OffsetDeleted {
+        partition: String,
+    },
+    TransactionState {
+        transactional_id: String,
+        state: String,
+        producer_epoch: i16,
+    },
+    TransactionTimedOut {
+        transactional_id: String,
+        ms: i64,
+    },
+    CoordinatorFailed {
+        error: String,
+    },
+    // --- share groups ---
+    Acquired(ShareDelivery),
+    Accepted(ShareDelivery),
+    Released(ShareDelivery),
+    Rejected(ShareDelivery),
+    LockRenewed(ShareDelivery),
+    LockExpired(ShareDelivery),
+    ShareSessionClosed(ShareDelivery),
+    /// At the delivery limit.
+    Archived(ShareDelivery),
+    StartOffset {
+        group: String,
+        partition: String,
+        offset: i64,
+    },
+}
+
+impl MarkEvent {
+    pub fn kind(&self) -> MarkKind {
+        match *self {
+            Self::Fault { kind, .. } => kind,
+            Self::SendCalled { .. } => MarkKind::SendCalled,
+            Self::WaitingForMetadata { .. } => MarkKind::WaitingForMetadata,
+            Self::Ok { .. } => MarkKind::Ok,
+            Self::Failed { .. } => MarkKind::Failed,
+            Self::BatchExpired { .. } => MarkKind::BatchExpired,
+            Self::BatchRetried { .. } => MarkKind::BatchRetried,
+            Self::Rebootstrapped => MarkKind::Rebootstrapped,
+            Self::Disconnected => MarkKind::Disconnected,
+            Self::Flushed => MarkKind::Flushed,
+            Self::Closed => MarkKind::Closed,
+            Self::Serving => MarkKind::Serving,
+            Self::ConnectionRefused => MarkKind::ConnectionRefused,
+            Self::ConnectionFailed { .. } => MarkKind::ConnectionFailed,
+            Self::Polled { .. } => MarkKind::Polled,
+            Self::Configured { .. } => MarkKind::Configured,
+            Self::Called { .. } => MarkKind::Called,
+            Self::ListenerCalled { .. } => MarkKind::Called,
+            Self::CallFailed { .. } => MarkKind::CallFailed,
+            Self::MemberJoined { .. } => MarkKind::MemberJoined,
+            Self::MemberLeft { .. } => MarkKind::MemberLeft,
+            Self::SessionTimedOut { .. } => MarkKind::SessionTimedOut,
+            Self::RebalanceTimedOut { .. } => MarkKind::RebalanceTimedOut,
+            Self::MemberReplaced { .. } => MarkKind::MemberReplaced,
+            Self::GroupFull { .. } => MarkKind::GroupFull,
+            Self::OffsetDeleted { .. } => MarkKind::OffsetDeleted,
+            Self::CoordinatorFailed { .. } => MarkKind::CoordinatorFailed,
+            Self::Processed { .. } => MarkKind::Processed,
+            Self::Appended { .. } => MarkKind::Appended,
+            Self::CommitMarker { .. } => MarkKind::CommitMarker,
+            Self::AbortMarker { .. } => MarkKind::AbortMarker,
+            Self::DuplicateBatch { .. } => MarkKind::DuplicateBatch,
+            Self::HighWatermark { .. } => MarkKind::HighWatermark,
+            Self::Refused { .. } => MarkKind::Refused,
+            Self::LogLoaded { .. } => MarkKind::LogLoaded,
+            Self::BecameLeader { .. } => MarkKind::BecameLeader,
+            Self::Truncated { .. } => MarkKind::Truncated,
+            Self::TopicCreated { .. } => MarkKind::TopicCreated,
+            Self::ProducerIdAssigned { .. } => MarkKind::ProducerIdAssigned,
+            Self::GroupState { .. } => MarkKind::GroupState,
+            Self::MemberAssigned { .. } => MarkKind::MemberAssigned,
+            Self::OffsetCommitted { .. } => MarkKind::OffsetCommitted,
+            Self::OffsetPending { .. } => MarkKind::OffsetPending,
+            Self::TransactionState { .. } => MarkKind::TransactionState,
+            Self::TransactionTimedOut { .. } => MarkKind::TransactionTimedOut,
+            Self::Acquired(_) => MarkKind::Acquired,
+            Self::Archived(_) => MarkKind::Archived,
+            Self::Accepted(_) => MarkKind::Accepted,
+            Self::Released(_) => MarkKind::Released,
+            Self::Rejected(_) => MarkKind::Rejected,
+            Self::LockRenewed(_) => MarkKind::LockRenewed,
+            Self::LockExpired(_) => MarkKind::LockExpired,
+            Self::ShareSessionClosed(_) => MarkKind::ShareSessionClosed,
+            Self::StartOffset { .. } => MarkKind::StartOffset,
+        }
+    }
+
+    /// If it is about one record.
+    pub fn record_id(&self) -> Option<usize> {
+        match *self {
+            Self::SendCalled { record_id } | Self::Ok { record_id, .. } | Self::WaitingForMetadata { record_id } => {
+                record_id
+            }
+            Self::Failed { record_id, .. } => Some(record_id),
+            _ => None,
+        }
+    }
+}
+
+/// Records that a member of a share group holds or has held.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct ShareDelivery {
+    pub member: String,
+    pub range: RecordSpan,
+    pub delivery_count: i16,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub(crate) struct RecordSpan {
+    pub partition: String,
+    pub first: i64,
+    pub last: i64,
+}

@@ -1,0 +1,195 @@
+//! Marks: the events that are drawn on a lane, such as call results, log changes and faults.
+
+use super::coordination::Label;
+use super::{MarkEvent, MarkRow, StoryBuilder};
+use crate::history::fault::{Appearance, FaultEvent, NamedError, lane_process};
+use crate::history::kinds::MarkKind;
+use crate::lab::Lab;
+use crate::node::{CallId, Command, EffectKind, Input, Note, Reply, TopicPartition};
+use crate::sim::{Event, EventKind, Fault, WriteId};
+
+impl StoryBuilder {
+    pub(super) fn observe_marks(&mut self, event: &Event, lab: &Lab) {
+        let mut real_sender = None;
+        let process = match &event.what {
+            // A frame fault is shown in the sender's lane.
+            EventKind::Fault(Fault::Frame { write, .. }) => {
+                let mut frames = self.frames.all().iter().rev();
+                let Some(frame) = frames.find(|frame| WriteId::of(frame.write) == Some(*write)) else { return };
+                let clients = lab.frame_observer(frame.from).map_or(&[][..], |observer| observer.clients());
+                real_sender = clients.iter().position(|client| client.connections.contains(&frame.conns.0));
+                Some(frame.from)
+            }
+            EventKind::Fault(fault) => lane_process(fault),
+            _ => event.process(),
+        };
+        let Some(lane) = process.and_then(|process| self.lane(process)) else { return };
+        match &event.what {
+            // A terminal starts and kills its process for each command, which is not a failure.
+            EventKind::Fault(fault) if fault.process().is_some() && self.terminals.contains(&lane) => {}
+            EventKind::Fault(fault) => self.mark_fault(lane, fault, real_sender),
+            EventKind::Handled { process, input, effects } => {
+                if let Input::Command(call, command) = input
+                    && self.client(lane).is_some()
+                {
+                    self.mark_command(lane, *call, command, self.sets(*process, "group.id"));
+                }
+                for effect in effects {
+                    if let Some(Label { what, background }) = self.labeler.effect(lane, &effect.kind, lab) {
+                        self.mark(lane, what, background);
+                    }
+                    match &effect.kind {
+                        EffectKind::Note(Note::ShareTransition(transition)) => {
+                            self.mark_transition(lane, transition, lab)
+                        }
+                        EffectKind::Note(note) => {
+                            self.mark_note(lane, note);
+                            self.mark_log(lane, note, self.marker(note, lab));
+                        }
+                        EffectKind::Reply(call, reply) if self.client(lane).is_some() => {
+                            self.mark_reply(lane, *call, reply)
+                        }
+                        _ => {}
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Adds a mark for the latest event.
+    pub(super) fn mark(&mut self, lane: usize, what: MarkEvent, background: bool) {
+        self.add_mark(lane, what, None, background);
+    }
+
+    fn add_mark(&mut self, lane: usize, what: MarkEvent, partition: Option<usize>, background: bool) {
+        match what.kind() {
+            MarkKind::Closed => self.closed[lane] = true,
+            MarkKind::Started => self.closed[lane] = false,
+            _ => {}
+        }
+        let (event, at) = (self.story.events.end - 1, self.story.end);
+        let background = background || self.is_idle(lane, event);
+        let mark = MarkRow { event, at, lane, what, partition, background };
+        self.story.add_released_mark(&mark);
+        self.story.mark_rows.push(mark);
+    }
+
+    fn mark_fault(&mut self, lane: usize, fault: &Fault, real_sender: Option<usize>) {
+        let (kind, fault) = (Appearance::of(fault).mark, FaultEvent::of(fault, |process| self.lane(process)));
+        // A `restart` after `close` kills a client that is already closed. That is not shown as a crash.
+        self.mark(lane, MarkEvent::Fault { fault, kind, real_sender }, kind == MarkKind::Killed && self.closed[lane]);
+    }
+
+    fn mark_command(&mut self, lane: usize, call: CallId, command: &Command, in_group: bool) {
+        if let Some(Label { what, background }) = self.labeler.command(lane, call, command, in_group) {
+            self.mark(lane, what, background);
+        }
+        match command {
+            Command::Send(_) => {
+                self.mark(lane, MarkEvent::SendCalled { record_id: self.records.sent_by(lane, call) }, true)
+            }
+            Command::Configure { set, .. } => self.mark(lane, MarkEvent::Configured { setting: set.clone() }, false),
+            _ => {}
+        }
+    }
+
+    fn mark_reply(&mut self, lane: usize, call: CallId, reply: &Reply) {
+        let record_id = self.records.sent_by(lane, call);
+        match reply {
+            Reply::Acked(metadata) => {
+                let offset = (metadata.offset >= 0).then_some(metadata.offset);
+                self.mark(lane, MarkEvent::Ok { record_id, offset }, false);
+            }
+            Reply::Failed(exception) | Reply::Threw(exception) => {
+                let Some(record_id) = record_id else { return };
+                let text_id = self.exception_text(exception);
+                self.mark(
+                    lane,
+                    MarkEvent::Failed {
+                        record_id,
+                        exception: exception.class,
+                        message: exception.message.clone(),
+                        text_id,
+                    },
+                    false,
+                );
+            }
+            Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
+                let offset = records.first().map(|record| record.offset);
+                self.mark(lane, MarkEvent::Polled { records: records.len(), offset }, records.is_empty());
+            }
+            Reply::Done => {
+                if let Some(what) = self.labeler.completion(lane, call) {
+                    self.mark(lane, what, false);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn mark_note(&mut self, lane: usize, note: &Note) {
+        let (what, background) = match *note {
+            Note::WaitingForMetadata { call, .. } => {
+                (MarkEvent::WaitingForMetadata { record_id: self.records.sent_by(lane, call) }, false)
+            }
+            Note::BatchExpired { records, age_ms, .. } => (MarkEvent::BatchExpired { records, ms: age_ms }, false),
+            Note::BatchRetried { attempt, error_code, .. } => {
+                (MarkEvent::BatchRetried { attempt, error: NamedError(error_code) }, false)
+            }
+            Note::Rebootstrapped => (MarkEvent::Rebootstrapped, false),
+            Note::Disconnected { .. } => (MarkEvent::Disconnected, true),
+            Note::ConnectionFailed { node_id, .. } => (MarkEvent::ConnectionFailed { node_id }, true),
+            Note::TopicCreated { ref topic, partitions }
+                if self.partition(&TopicPartition { topic: topic.clone(), partition: 0 }).is_some() =>
+            {
+                (MarkEvent::TopicCreated { partitions }, true)
+            }
+            Note::Serving { .. } => (MarkEvent::Serving, false),
+            Note::ConnectionRefused { .. } => (MarkEvent::ConnectionRefused, false),
+            Note::ProducerIdAssigned { producer_id, .. } => (MarkEvent::ProducerIdAssigned { producer_id }, true),
+            _ => return,
+        };
+        self.mark(lane, what, background);
+    }
+
+    /// Adds a mark for a note about a shown partition. `marker` is `Some(is_commit)` for a transaction marker.
+    fn mark_log(&mut self, lane: usize, note: &Note, marker: Option<bool>) {
+        let (partition, what) = match *note {
+            Note::Appended { ref partition, base_offset: offset, last_offset, .. } => match marker {
+                Some(true) => (partition, MarkEvent::CommitMarker { offset, last_offset }),
+                Some(false) => (partition, MarkEvent::AbortMarker { offset, last_offset }),
+                None => (partition, MarkEvent::Appended { offset, last_offset }),
+            },
+            Note::DuplicateBatch { ref partition, base_offset: offset } => {
+                (partition, MarkEvent::DuplicateBatch { offset })
+            }
+            Note::Refused { ref partition, error_code } => {
+                (partition, MarkEvent::Refused { error: NamedError(error_code) })
+            }
+            Note::HighWatermark { ref partition, offset } => (partition, MarkEvent::HighWatermark { offset }),
+            Note::LogLoaded { ref partition, log_end, truncated, .. } => {
+                (partition, MarkEvent::LogLoaded { log_end_offset: log_end, bytes: truncated })
+            }
+            Note::BecameLeader { ref partition, leader_epoch, .. } => {
+                (partition, MarkEvent::BecameLeader { leader_epoch })
+            }
+            Note::Truncated { ref partition, from, log_end } => {
+                (partition, MarkEvent::Truncated { log_end_offset: log_end, previous_end_offset: from })
+            }
+            _ => return,
+        };
+        let Some(partition) = self.partition(partition) else { return };
+        let state = &mut self.partitions[partition];
+        let background = match note {
+            // Only the leader's append is shown.
+            Note::Appended { .. } if state.leader.is_some_and(|leader| leader != lane) => return,
+            Note::BecameLeader { .. } => {
+                state.leader = Some(lane);
+                !state.is_replicated
+            }
+            _ => matches!(what, MarkEvent::HighWatermark { .. }),
+        };
+        self.add_mark(lane, what, Some(partition), background);
+    }
+}

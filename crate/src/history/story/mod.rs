@@ -1,0 +1,283 @@
+//! A run as rows: lanes, frames, marks, records and program lines.
+//!
+//! [`StoryBuilder`] adds them one event at a time. Each row has the ordinal of the event that makes it true, so the rows
+//! at a position are found by comparing ordinals.
+//!
+//! A live run discards its oldest rows. Frames, records and strings keep their ids, which are then no longer indices.
+
+mod background;
+mod builder;
+mod checkpoint;
+mod coordination;
+mod frames;
+mod mark_event;
+mod marks;
+pub(crate) mod numbers;
+mod outages;
+mod records;
+mod released;
+mod share_records;
+mod steps;
+mod topology;
+
+pub(crate) use builder::StoryBuilder;
+pub(crate) use checkpoint::StoryCheckpoint;
+pub(crate) use coordination::real_member;
+pub(crate) use frames::{DELIVERED, IN_FLIGHT, sent_bytes};
+pub use frames::{FrameKind, FrameRow, FrameSource};
+pub(crate) use mark_event::{MarkEvent, MarkRow, RecordSpan, ShareDelivery};
+pub use records::{Landing, RecordStory};
+pub use released::Mark;
+pub(crate) use share_records::ShareRecords;
+pub use steps::StepKind;
+
+use std::collections::BinaryHeap;
+use std::ops::Range;
+
+use crate::java::Location;
+use crate::node::Instant;
+use crate::ordered::BTreeMap;
+use crate::sim::{Cause, InvariantViolation, ProcessId, WriteId};
+
+/// One participant of the diagram.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Lane {
+    pub name: String,
+    pub process: ProcessId,
+    /// Index into the experiment's clients; `None` for a server or a terminal.
+    pub client: Option<usize>,
+}
+
+/// A period in which a server or a client is paused or down.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Outage {
+    pub lane: usize,
+    pub dying: i64,
+    pub dead: i64,
+    pub start: Option<i64>,
+    pub serving: Option<i64>,
+}
+
+/// A partition that the page shows.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ShownPartition {
+    pub topic: String,
+    pub partition: i32,
+}
+
+/// A change of a partition's leader or ISR, at the event in which the first node applied it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Decision {
+    pub event: u64,
+    pub at: i64,
+    /// Index into the shown partitions.
+    pub partition: usize,
+    /// −1 while there is none.
+    pub leader: i32,
+    pub leader_epoch: i32,
+    pub in_sync_replicas: Vec<i32>,
+}
+
+/// A program moved to a line.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct LineChange {
+    pub event: u64,
+    pub line: u32,
+}
+
+/// A position at which stepping through a Java program stops.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Stop {
+    pub event: u64,
+    /// The program's client.
+    pub client: usize,
+    /// The line that a thread is about to execute. `None` at the program's end.
+    pub at: Option<Location>,
+}
+
+/// A run, from its warm-up to its last computed event. Instants are microseconds since t = 0.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Story {
+    pub lanes: Vec<Lane>,
+    pub partitions: Vec<ShownPartition>,
+    /// In the order in which they became known. `Viewer` and `Story::tell` sort them by the instant of sending.
+    pub frames: Vec<FrameRow>,
+    /// By event. The released form of `mark_rows`.
+    pub marks: Vec<Mark>,
+    /// In the order of the sends.
+    pub records: Vec<RecordStory>,
+    pub outages: Vec<Outage>,
+    /// Only for replicated partitions. Includes the warm-up.
+    pub decisions: Vec<Decision>,
+    /// The invariant violations.
+    pub broken: Vec<InvariantViolation>,
+    /// The texts that marks refer to: exceptions, settings, names and calls.
+    pub strings: Vec<String>,
+    /// By client of the experiment.
+    pub lines: BTreeMap<usize, Vec<LineChange>>,
+    /// By client: the events in which each call of its program began and returned.
+    pub calls: BTreeMap<usize, Vec<(u64, Option<u64>)>>,
+    pub start: i64,
+    pub end: i64,
+    /// By event.
+    pub(crate) stops: Vec<Stop>,
+    /// The ordinals of its events.
+    events: Range<u64>,
+    /// The frame id of each write, sorted by write.
+    pub(crate) writes: Vec<(Cause, usize)>,
+    /// By event.
+    pub(crate) mark_rows: Vec<MarkRow>,
+    /// Parallel to `lanes`: when each was added, or 0.
+    lanes_added: Vec<i64>,
+    /// Parallel to `broken`.
+    violation_times: Vec<i64>,
+    discarded: RowCounts,
+}
+
+/// Numbers of rows, from the start of a run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+struct RowCounts {
+    frames: usize,
+    marks: usize,
+    records: usize,
+    strings: usize,
+}
+
+/// Microseconds from `begun` to `at`; negative in the warm-up.
+pub fn since(begun: Instant, at: Instant) -> i64 {
+    at.0 as i64 - begun.0 as i64
+}
+
+impl Story {
+    /// How many events of the run it covers.
+    pub(crate) fn next_ordinal(&self) -> u64 {
+        self.events.end
+    }
+
+    /// Including the discarded rows, so each is the id of the next row.
+    fn counts(&self) -> RowCounts {
+        RowCounts {
+            frames: self.discarded.frames + self.frames.len(),
+            marks: self.discarded.marks + self.mark_rows.len(),
+            records: self.discarded.records + self.records.len(),
+            strings: self.discarded.strings + self.strings.len(),
+        }
+    }
+
+    pub(crate) fn frame(&self, id: usize) -> Option<&FrameRow> {
+        self.frames.get(id.checked_sub(self.discarded.frames)?)
+    }
+
+    fn frame_mut(&mut self, id: usize) -> Option<&mut FrameRow> {
+        self.frames.get_mut(id.checked_sub(self.discarded.frames)?)
+    }
+
+    /// Each frame with its id.
+    pub(crate) fn numbered_frames(&self) -> impl Iterator<Item = (usize, &FrameRow)> {
+        (self.discarded.frames..).zip(&self.frames)
+    }
+
+    pub(crate) fn record(&self, id: usize) -> Option<&RecordStory> {
+        self.records.get(id.checked_sub(self.discarded.records)?)
+    }
+
+    fn record_mut(&mut self, id: usize) -> Option<&mut RecordStory> {
+        self.records.get_mut(id.checked_sub(self.discarded.records)?)
+    }
+
+    pub(crate) fn string(&self, id: i64) -> Option<&str> {
+        self.strings.get(usize::try_from(id).ok()?.checked_sub(self.discarded.strings)?).map(String::as_str)
+    }
+
+    /// Returns its id.
+    fn add_string(&mut self, text: String) -> usize {
+        self.strings.push(text);
+        self.counts().strings - 1
+    }
+
+    pub(crate) fn lane_added(&self, lane: usize) -> i64 {
+        self.lanes_added.get(lane).copied().unwrap_or(0)
+    }
+
+    /// Each violated invariant with its instant.
+    pub(crate) fn violations(&self) -> impl Iterator<Item = (i64, &InvariantViolation)> {
+        self.violation_times.iter().copied().zip(&self.broken)
+    }
+
+    /// Sorts frame ids by the instant of sending.
+    pub(crate) fn in_sending_order(&self, frames: Vec<usize>) -> Vec<usize> {
+        let key = |id: usize| self.frame(id).map(|frame| (frame.sent, frame.event, frame.end, id));
+        // A heap compiles to a fifth of the code of a sort.
+        let keys: BinaryHeap<_> = frames.into_iter().filter_map(key).collect();
+        keys.into_sorted_vec().into_iter().map(|(.., index)| index).collect()
+    }
+
+    /// Distinct instants at which something is drawn, ascending.
+    pub fn beats(&self, fold: bool) -> Vec<i64> {
+        let shown = |background: bool| !(fold && background);
+        let mut marks = self.mark_rows.iter().filter(|mark| shown(mark.background)).peekable();
+        let mut beats = Vec::new();
+        // Rows are nearly in order, so each instant belongs close to the end.
+        let mut add = |at: i64| {
+            let index = beats.iter().rposition(|beat| *beat <= at).map_or(0, |last| last + 1);
+            if beats[..index].last() != Some(&at) {
+                beats.insert(index, at);
+            }
+        };
+        for frame in self.frames.iter().filter(|frame| shown(frame.background)) {
+            while let Some(mark) = marks.next_if(|mark| mark.at <= frame.sent) {
+                add(mark.at);
+            }
+            add(frame.sent);
+            add(frame.end);
+        }
+        marks.for_each(|mark| add(mark.at));
+        beats
+    }
+
+    /// By lane: its span with background traffic, and without.
+    pub(crate) fn spans(&self) -> Vec<[Option<(i64, i64)>; 2]> {
+        let mut spans = vec![[None; 2]; self.lanes.len()];
+        let mut extend = |lane: usize, from: i64, to: i64, background: bool| {
+            for span in &mut spans[lane][..if background { 1 } else { 2 }] {
+                let (first, last) = span.unwrap_or((from, to));
+                *span = Some((from.min(first), to.max(last)));
+            }
+        };
+        for frame in &self.frames {
+            extend(frame.from, frame.sent, frame.end, frame.background);
+            extend(frame.to, frame.sent, frame.end, frame.background);
+        }
+        for mark in &self.mark_rows {
+            extend(mark.lane, mark.at, mark.at, mark.background);
+        }
+        spans
+    }
+
+    /// The id of the frame that an effect sent.
+    pub fn frame_written(&self, write: Cause) -> Option<usize> {
+        let at = self.writes.binary_search_by_key(&write, |(write, _)| *write).ok()?;
+        Some(self.writes[at].1)
+    }
+
+    /// The id of the frame that a process wrote.
+    pub(crate) fn frame_of(&self, write: WriteId) -> Option<usize> {
+        let key = |(of, _): &(Cause, usize)| (of.event.ordinal, of.effect);
+        Some(self.writes[self.writes.binary_search_by_key(&(write.ordinal, Some(write.effect)), key).ok()?].1)
+    }
+
+    /// The request that a response belongs to. A request is its own, and a duplicated one stands for its original.
+    pub(crate) fn request_of(&self, frame: &FrameRow) -> Option<&FrameRow> {
+        let is_request = |other: &&FrameRow| {
+            other.kind == FrameKind::Request && (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id)
+        };
+        let index = self.frame_written(frame.write()?)?.checked_sub(self.discarded.frames)?;
+        let nearest = self.frames.get(..=index)?.iter().rfind(is_request)?;
+        let FrameSource::Written { bytes: original, .. } = nearest.source else { return None };
+        self.frame_written(original).and_then(|id| self.frame(id)).filter(is_request).or(Some(nearest))
+    }
+
+    pub(crate) fn partition_of(&self, mark: &MarkRow) -> Option<&ShownPartition> {
+        self.partitions.get(mark.partition?)
+    }
+}

@@ -1,0 +1,320 @@
+//! Tracks every record that a program sent: its requests, appends and callback.
+
+use super::{Story, StoryBuilder};
+use crate::history::state::marker_at;
+use crate::lab::Lab;
+use crate::node::{
+    CallId, Command, ConnId, Effect, EffectKind, EventId, Exception, Input, Note, Reply, TopicPartition,
+};
+use crate::ordered::BTreeMap;
+use crate::record::MARKER_BYTES;
+use crate::sim::{Event, EventKind, Events, Frames, Header, ProcessId};
+use crate::wire::ErrorCode;
+
+/// Where a leader appended the record.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Landing {
+    pub event: u64,
+    pub offset: i64,
+    pub leader_epoch: i32,
+    /// The event in which a replica without this copy became the leader.
+    pub gone: Option<u64>,
+}
+
+/// A record's history, as event ordinals.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct RecordStory {
+    /// Index of the lane that sent it.
+    pub lane: usize,
+    pub call: CallId,
+    /// Index into the shown partitions, once its batch has one.
+    pub partition: Option<usize>,
+    pub sent: u64,
+    /// The event of a successful callback, and its offset (−1 with acks=0).
+    pub ok: Option<(u64, i64)>,
+    /// The event of a failed callback, and its exception as an index into the story's strings.
+    pub failed: Option<(u64, usize)>,
+    /// Where leaders appended it. There may be several if its batch was retried.
+    pub landings: Vec<Landing>,
+    /// The event in which the last frame that carried it was lost.
+    pub lost: Option<u64>,
+    /// Every frame that carried it, by index into the world's frames.
+    pub carried_by: Vec<usize>,
+}
+
+impl RecordStory {
+    /// Its first copy in the leader's log when `ordinal` events have happened.
+    pub fn landing(&self, ordinal: u64) -> Option<&Landing> {
+        let is_there = |landing: &&Landing| landing.event < ordinal && landing.gone.is_none_or(|gone| gone >= ordinal);
+        self.landings.iter().find(is_there)
+    }
+}
+
+/// A producer's batch: its shown partition and its records, in order.
+#[derive(Clone, Default)]
+struct Batch {
+    partition: Option<usize>,
+    records: Vec<usize>,
+}
+
+/// A call of a program.
+#[derive(Clone, Copy)]
+struct Call {
+    /// The event in which it began.
+    called: u64,
+    /// Whether it has a result. For a send, that is the callback.
+    is_complete: bool,
+    /// The record that it sends.
+    record: Option<usize>,
+}
+
+/// Maps the ids in events to the story's records.
+#[derive(Clone, Default)]
+pub(super) struct RecordIndex {
+    /// By lane.
+    calls: BTreeMap<(usize, CallId), Call>,
+    /// By lane and batch id. A restarted client uses the ids again.
+    batches: BTreeMap<(usize, u64), Batch>,
+    /// The batches in each Produce request, by index into the world's frames.
+    carried: BTreeMap<usize, Vec<Batch>>,
+    /// The string id of each exception text.
+    exceptions: BTreeMap<String, usize>,
+    /// Whether a coordinator has reported any transaction.
+    has_transactions: bool,
+}
+
+impl RecordIndex {
+    /// The record that a lane's call sent.
+    pub(super) fn sent_by(&self, lane: usize, call: CallId) -> Option<usize> {
+        self.calls.get(&(lane, call))?.record
+    }
+
+    pub(super) fn has_call(&self, lane: usize, call: CallId) -> bool {
+        self.calls.contains_key(&(lane, call))
+    }
+
+    /// Drops what later events cannot refer to: completed calls before `recent`, and what the story has discarded.
+    pub(super) fn prune(&mut self, story: &Story, frames: &Frames, recent: u64) {
+        // A poll may block for longer than the story reaches back, so a lane's last call stays.
+        let mut last_calls = BTreeMap::new();
+        for ((lane, _), call) in &self.calls {
+            let last = last_calls.entry(*lane).or_insert(0);
+            *last = call.called.max(*last);
+        }
+        self.calls.retain(|(lane, _), call| {
+            let is_stored = call.called >= story.events.start || last_calls.get(lane) == Some(&call.called);
+            call.called >= recent || !call.is_complete && is_stored
+        });
+        let is_open =
+            |id: &usize| story.record(*id).is_some_and(|record| record.ok.is_none() && record.failed.is_none());
+        self.batches.retain(|_, batch| batch.records.iter().any(is_open));
+        self.carried.retain(|frame, _| frames.get(*frame).is_some());
+        self.exceptions.clear();
+    }
+
+    fn batches_in(&self, frame: usize) -> impl Iterator<Item = &Batch> {
+        self.carried.get(&frame).into_iter().flatten()
+    }
+
+    fn records_in(&self, frame: usize) -> impl Iterator<Item = usize> {
+        self.batches_in(frame).flat_map(|batch| batch.records.iter().copied())
+    }
+
+    /// The first and the last record that a frame carries.
+    pub(super) fn range_in(&self, frame: usize) -> Option<(i64, i64)> {
+        Some((self.records_in(frame).min()? as i64, self.records_in(frame).max()? as i64))
+    }
+}
+
+impl StoryBuilder {
+    pub(super) fn observe_records(&mut self, event: &Event, lab: &Lab, events: &dyn Events) {
+        let EventKind::Handled { process, input, effects } = &event.what else { return };
+        let (ordinal, lane) = (event.id.ordinal, self.lane(*process));
+        if let (Input::Command(call, command), Some(lane)) = (input, lane) {
+            self.add_call(ordinal, lane, *call, command);
+        }
+        if matches!(input, Input::Started) && self.is_terminal(*process) {
+            // Each tool uses the same call ids.
+            self.records.calls.retain(|(of, _), _| Some(*of) != lane);
+        }
+        for effect in effects {
+            match (&effect.kind, lane) {
+                (EffectKind::Note(Note::BecameLeader { partition, .. }), _) => {
+                    self.observe_election(ordinal, *process, partition);
+                }
+                (EffectKind::Note(Note::TransactionStateChanged { .. }), _) => self.records.has_transactions = true,
+                (EffectKind::Note(note @ Note::Appended { .. }), _) if self.marker(note, lab).is_none() => {
+                    self.add_appends(event.id, effect, events);
+                }
+                (EffectKind::Note(note), Some(lane)) => self.observe_batches(event.id, lane, note),
+                (EffectKind::Reply(call, reply), Some(lane)) => _ = self.add_reply(ordinal, lane, *call, reply),
+                _ => {}
+            }
+        }
+    }
+
+    fn add_call(&mut self, ordinal: u64, lane: usize, call: CallId, command: &Command) {
+        let Some(client) = self.client(lane) else { return };
+        if matches!(command, Command::Configure { .. } | Command::ListenerReturned) {
+            return;
+        }
+        let record = matches!(command, Command::Send(_)).then_some(self.story.counts().records);
+        self.records.calls.insert((lane, call), Call { called: ordinal, is_complete: false, record });
+        self.story.calls.entry(client).or_default().push((ordinal, None));
+        self.first_calls.entry(client).or_insert(ordinal);
+        if record.is_some() {
+            self.story.records.push(RecordStory { lane, call, sent: ordinal, ..RecordStory::default() });
+        }
+    }
+
+    fn add_reply(&mut self, ordinal: u64, lane: usize, call: CallId, reply: &Reply) -> Option<()> {
+        let (client, call) = (self.client(lane)?, self.records.calls.get_mut(&(lane, call))?);
+        let has_returned = !matches!(reply, Reply::Acked(_) | Reply::Printed(_) | Reply::Rebalance { .. });
+        call.is_complete |= match reply {
+            Reply::Acked(_) | Reply::Failed(_) | Reply::Threw(_) => true,
+            _ => has_returned && call.record.is_none(),
+        };
+        let (Call { called, record, .. }, calls) = (*call, self.story.calls.get_mut(&client)?);
+        if has_returned && let Ok(index) = calls.binary_search_by_key(&called, |(called, _)| *called) {
+            calls[index].1.get_or_insert(ordinal);
+        }
+        let record = record?;
+        match reply {
+            Reply::Acked(metadata) => self.story.record_mut(record)?.ok = Some((ordinal, metadata.offset)),
+            Reply::Failed(exception) | Reply::Threw(exception) => {
+                let text = self.exception_text(exception);
+                self.story.record_mut(record)?.failed = Some((ordinal, text));
+            }
+            _ => {}
+        }
+        Some(())
+    }
+
+    /// The id of an exception's text. The records of a batch share one.
+    pub(super) fn exception_text(&mut self, exception: &Exception) -> usize {
+        let text = format!("{}: {}", exception.class, exception.message);
+        *self.records.exceptions.entry(text.clone()).or_insert_with(|| self.story.add_string(text))
+    }
+
+    fn observe_batches(&mut self, event: EventId, lane: usize, note: &Note) {
+        match note {
+            Note::BatchCreated { batch, partition } => {
+                let batch_of_partition = Batch { partition: self.partition(partition), records: Vec::new() };
+                self.records.batches.insert((lane, *batch), batch_of_partition);
+            }
+            Note::BatchCompleted { batch, .. } | Note::BatchFailed { batch, .. } | Note::BatchExpired { batch, .. }
+                if self.terminals.contains(&lane) =>
+            {
+                self.complete_tool_batch(event.ordinal, lane, *batch, note);
+            }
+            Note::RecordBatched { call, batch } => {
+                if self.terminals.contains(&lane) {
+                    self.add_tool_record(event.ordinal, lane, *call);
+                }
+                let record = self.records.sent_by(lane, *call);
+                self.records.batches.entry((lane, *batch)).or_default().records.extend(record);
+            }
+            Note::RequestSent { conn, correlation_id, batches, .. } if !batches.is_empty() => {
+                let Some(frame) = self.frame_sent(event, *conn, *correlation_id) else { return };
+                let batches = batches.iter().filter_map(|batch| self.records.batches.get(&(lane, *batch)));
+                self.records.carried.insert(frame, batches.cloned().collect());
+                for batch in self.records.batches_in(frame) {
+                    for record in &batch.records {
+                        let Some(record) = self.story.record_mut(*record) else { continue };
+                        (record.partition, record.lost) = (batch.partition, None);
+                        record.carried_by.push(frame);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// A console tool's calls stay inside its process, so its record begins when it is first put into a batch.
+    fn add_tool_record(&mut self, ordinal: u64, lane: usize, call: CallId) {
+        if !self.records.has_call(lane, call) {
+            let record = Some(self.story.counts().records);
+            self.records.calls.insert((lane, call), Call { called: ordinal, is_complete: false, record });
+            self.story.records.push(RecordStory { lane, call, sent: ordinal, ..RecordStory::default() });
+        }
+    }
+
+    /// `note` is the batch's result.
+    fn complete_tool_batch(&mut self, ordinal: u64, lane: usize, batch: u64, note: &Note) {
+        let Some(batch) = self.records.batches.remove(&(lane, batch)) else { return };
+        let result = match note {
+            Note::BatchCompleted { base_offset, .. } => Ok(*base_offset),
+            Note::BatchFailed { error_code, .. } => {
+                Err(self.story.add_string(ErrorCode(*error_code).name().to_owned()))
+            }
+            _ => Err(self.story.add_string("TimeoutException".to_owned())),
+        };
+        for (index, id) in (0..).zip(batch.records) {
+            let Some(record) = self.story.record_mut(id) else { continue };
+            match result {
+                Ok(base_offset) => record.ok = Some((ordinal, if base_offset < 0 { -1 } else { base_offset + index })),
+                Err(text) => record.failed = Some((ordinal, text)),
+            }
+            self.records.calls.remove(&(lane, record.call));
+        }
+    }
+
+    /// `frame` is the index of a lost frame in the world's frames.
+    pub(super) fn mark_records_lost(&mut self, frame: usize, ordinal: u64) {
+        for record in self.records.records_in(frame) {
+            let Some(record) = self.story.record_mut(record) else { continue };
+            if record.carried_by.last() == Some(&frame) {
+                record.lost = Some(ordinal);
+            }
+        }
+    }
+
+    /// Marks the copies that a new leader does not have.
+    fn observe_election(&mut self, ordinal: u64, leader: ProcessId, partition: &TopicPartition) {
+        let Some(shown) = self.partition(partition) else { return };
+        let records = self.story.records.iter_mut().filter(|record| record.partition == Some(shown));
+        for landing in records.flat_map(|record| &mut record.landings) {
+            if !self.invariants.has(leader, partition, landing.offset, landing.leader_epoch) {
+                landing.gone.get_or_insert(ordinal);
+            }
+        }
+    }
+
+    fn add_appends(&mut self, event: EventId, effect: &Effect, events: &dyn Events) {
+        let EffectKind::Note(Note::Appended { partition, base_offset, leader_epoch, .. }) = &effect.kind else {
+            return;
+        };
+        let Some(shown) = self.partition(partition) else { return };
+        let frames = self.causing_frames(event, effect, events);
+        let mut batches = frames.iter().flat_map(|frame| self.records.batches_in(*frame));
+        let Some(batch) = batches.find(|batch| batch.partition == Some(shown)) else { return };
+        for (offset, record) in (*base_offset..).zip(&batch.records) {
+            let landing = Landing { event: event.ordinal, offset, leader_epoch: *leader_epoch, gone: None };
+            if let Some(record) = self.story.record_mut(*record) {
+                record.landings.push(landing);
+            }
+        }
+    }
+
+    /// If the note is the append of a transaction marker to a shown partition: whether the marker commits.
+    pub(super) fn marker(&self, note: &Note, lab: &Lab) -> Option<bool> {
+        let Note::Appended { partition, base_offset, leader_epoch, size, .. } = note else { return None };
+        // The note does not identify a control batch, so the log is read.
+        let may_be_marker =
+            self.records.has_transactions && *size == MARKER_BYTES && self.partition(partition).is_some();
+        Some(may_be_marker.then(|| marker_at(lab, partition, *base_offset, *leader_epoch))??.committed)
+    }
+
+    /// The frames whose arrival caused an effect, as indices into the world's frames.
+    fn causing_frames(&self, event: EventId, effect: &Effect, events: &dyn Events) -> Vec<usize> {
+        let causes = std::iter::once(event).chain(effect.because.earlier.iter().copied());
+        causes.filter_map(|cause| self.frames.index_of(self.frames.of_event(events.get(cause)?)?.write)).collect()
+    }
+
+    /// The request that the latest event sent on the connection.
+    fn frame_sent(&self, event: EventId, conn: ConnId, correlation_id: i32) -> Option<usize> {
+        let mut sent = self.frames.all().iter().rev().take_while(|frame| frame.write.event == event);
+        let is_request = |header: Header| header.correlation_id == correlation_id && header.answers.is_none();
+        self.frames.index_of(sent.find(|frame| frame.conns.0 == conn && frame.header.is_some_and(is_request))?.write)
+    }
+}

@@ -1,0 +1,81 @@
+//! The records that a share consumer's frame acquires or acknowledges.
+
+use std::ops::RangeInclusive;
+
+use bytes::Bytes;
+
+use super::{FrameKind, FrameRow};
+use crate::sim::Events;
+use crate::wire::messages::share::fetch::{ShareAcknowledgeRequest, ShareFetchRequest, ShareFetchResponse};
+use crate::wire::{ApiKey, RequestFrame, Uuid, decode_response};
+
+/// The names of the acknowledge types, by code.
+const TYPE_NAMES: [&str; 5] = ["GAP", "ACCEPT", "RELEASE", "REJECT", "RENEW"];
+
+#[derive(Default)]
+pub(crate) struct ShareRecords {
+    /// Each with its topic id and partition.
+    pub(in crate::history) ranges: Vec<(Uuid, i32, RangeInclusive<i64>)>,
+    /// Of a request: its distinct acknowledge types.
+    types: Vec<&'static str>,
+}
+
+impl ShareRecords {
+    /// `None` if the frame has none.
+    pub fn of(frame: &FrameRow, events: &dyn Events) -> Option<ShareRecords> {
+        let payload = || frame.payload(events);
+        match (ApiKey(frame.api_key), frame.kind) {
+            (ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE, FrameKind::Request) => Self::acknowledged(payload()?),
+            (ApiKey::SHARE_FETCH, _) => Self::acquired(&decode_response(&payload()?, frame.api_version).ok()?.1),
+            _ => None,
+        }
+    }
+
+    pub fn acknowledged(request: Bytes) -> Option<ShareRecords> {
+        let request = RequestFrame::new(request).ok()?;
+        let topics = match request.api_key() {
+            ApiKey::SHARE_FETCH => request.read::<ShareFetchRequest>()?.topics,
+            _ => request.read::<ShareAcknowledgeRequest>()?.topics,
+        };
+        let mut found = ShareRecords::default();
+        for topic in &topics {
+            for partition in &topic.partitions {
+                for batch in &partition.acknowledgement_batches {
+                    found.ranges.push((
+                        topic.topic_id,
+                        partition.partition_index,
+                        batch.first_offset..=batch.last_offset,
+                    ));
+                    batch.acknowledge_types.iter().for_each(|code| found.add_type(*code));
+                }
+            }
+        }
+        (!found.ranges.is_empty()).then_some(found)
+    }
+
+    fn add_type(&mut self, code: i8) {
+        let name = usize::try_from(code).ok().and_then(|code| TYPE_NAMES.get(code));
+        self.types.extend(name.filter(|name| !self.types.contains(name)));
+    }
+
+    fn acquired(response: &ShareFetchResponse) -> Option<ShareRecords> {
+        let mut found = ShareRecords::default();
+        for topic in &response.responses {
+            for partition in &topic.partitions {
+                for acquired in &partition.acquired_records {
+                    found.ranges.push((
+                        topic.topic_id,
+                        partition.partition_index,
+                        acquired.first_offset..=acquired.last_offset,
+                    ));
+                }
+            }
+        }
+        (!found.ranges.is_empty()).then_some(found)
+    }
+
+    /// `ACCEPT`, or `ACCEPT/RELEASE` for several types. `None` for a response.
+    pub fn acknowledgement(&self) -> Option<String> {
+        (!self.types.is_empty()).then(|| self.types.join("/"))
+    }
+}

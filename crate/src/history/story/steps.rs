@@ -1,0 +1,61 @@
+//! The positions at which stepping stops.
+
+use super::Story;
+use crate::node::earliest;
+
+/// How far one step goes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+pub enum StepKind {
+    /// To the next event. With background traffic folded, to the next that is drawn.
+    Event,
+    /// To where a frame is sent, arrives or is lost.
+    Frame,
+    /// To where a program moves to another line.
+    Line,
+    /// To a key event, such as a fault.
+    Moment,
+}
+
+impl Story {
+    /// The nearest stop of this kind after the position `ordinal`, or before it.
+    pub fn step(&self, kind: StepKind, forward: bool, ordinal: u64, fold: bool) -> Option<u64> {
+        let mut nearest: Option<u64> = None;
+        self.for_each_stop(kind, fold, ordinal, &mut |event| {
+            // The position after an event is one more than its ordinal.
+            let stop = event + 1;
+            if forward && stop > ordinal {
+                nearest = earliest(&[nearest, Some(stop)]);
+            } else if !forward && stop < ordinal {
+                nearest = nearest.max(Some(stop));
+            }
+        });
+        nearest
+    }
+
+    /// Visits, in no order, the events after which a step from `ordinal` may stop. They are not stored, because a frame
+    /// becomes background only when its response is known.
+    fn for_each_stop(&self, kind: StepKind, fold: bool, ordinal: u64, visit: &mut dyn FnMut(u64)) {
+        let frames = self.frames.iter().filter(|frame| !(fold && frame.background));
+        let frames = frames.flat_map(|frame| std::iter::once(frame.event).chain(frame.ended));
+        let marks = self.mark_rows.iter().filter(|mark| !mark.background);
+        match kind {
+            StepKind::Event if fold => frames.chain(marks.map(|mark| mark.event)).for_each(visit),
+            StepKind::Event => {
+                let near = ordinal.clamp(self.events.start, self.events.end);
+                (near.saturating_sub(2)..=near).filter(|event| self.events.contains(event)).for_each(visit);
+            }
+            StepKind::Frame => frames.for_each(visit),
+            StepKind::Line => {
+                let scripts =
+                    self.lines.iter().filter(|(client, _)| self.stops.iter().all(|stop| stop.client != **client));
+                let changes = scripts.flat_map(|(_, lines)| lines).map(|change| change.event);
+                changes.chain(self.stops.iter().map(|stop| stop.event)).for_each(visit);
+            }
+            StepKind::Moment => {
+                marks.filter(|mark| mark.what.kind().is_moment()).map(|mark| mark.event).for_each(visit)
+            }
+        }
+    }
+}

@@ -1,0 +1,122 @@
+//! The lanes and partitions of a story, which may be added at any time, and the partitions' leader and ISR changes.
+
+use super::{Decision, Lane, ShownPartition, StoryBuilder};
+use crate::experiment::ADMIN;
+use crate::history::state::{client_of, node_of};
+use crate::lab::Lab;
+use crate::node::{Note, TopicPartition};
+use crate::sim::{Event, ProcessId};
+
+#[derive(Clone)]
+pub(super) struct PartitionState {
+    pub(super) is_replicated: bool,
+    /// The lane that became its leader last.
+    pub(super) leader: Option<usize>,
+    /// Of the last decision.
+    partition_epoch: Option<i32>,
+}
+
+impl StoryBuilder {
+    /// The experiment's clients come first, then its nodes.
+    pub(super) fn add_declared_lanes(&mut self, lab: &Lab) {
+        for process in lab.clients().iter().chain(lab.servers().values()) {
+            self.add_process(*process, lab, 0);
+        }
+    }
+
+    /// A process that is added during the run gets its lane with its first event.
+    pub(super) fn observe_process(&mut self, event: &Event, lab: &Lab) {
+        if let Some(process) = event.process().filter(|process| !self.processes.contains_key(process)) {
+            self.experiment = lab.experiment().clone();
+            self.add_process(process, lab, self.at(event));
+        }
+    }
+
+    /// Adds a lane, except for the admin client of the warm-up and for a node that is not in focus.
+    fn add_process(&mut self, process: ProcessId, lab: &Lab, at: i64) {
+        let (client, focus) = (client_of(lab, process), &lab.experiment().focus.nodes);
+        let name = match (client, node_of(lab, process)) {
+            (Some(client), _) => {
+                lab.experiment().clients.get(client).map(|client| client.name.clone()).filter(|name| name != ADMIN)
+            }
+            (_, Some(id)) => (self.is_live || focus.is_empty() || focus.contains(&id)).then(|| id.to_string()),
+            _ => {
+                self.terminals.push(self.story.lanes.len());
+                let real = lab.frame_observer(process).map(|frames| frames.client_id().to_owned());
+                let of_host = lab.host_client(process).map(|index| format!("steplog-{}", index + 1));
+                real.or(of_host).or_else(|| Some(lab.world().spec(process)?.name.clone()))
+            }
+        };
+        self.processes.insert(process, name.is_some().then_some(self.story.lanes.len()));
+        if let Some(name) = name {
+            self.story.lanes.push(Lane { name, process, client });
+            self.story.lanes_added.push(at);
+            self.closed.push(false);
+        }
+    }
+
+    pub(super) fn is_terminal(&self, process: ProcessId) -> bool {
+        self.lane(process).is_some_and(|lane| self.terminals.contains(&lane))
+    }
+
+    /// The experiment's own topics come first, in its order.
+    pub(super) fn add_declared_partitions(&mut self) {
+        for topic in &self.experiment.clone().topics {
+            let is_replicated = topic.replication_factor > 1 || topic.assignment.iter().any(|nodes| nodes.len() > 1);
+            for partition in 0..topic.partitions {
+                self.add_partition(&TopicPartition { topic: topic.name.clone(), partition }, is_replicated);
+            }
+        }
+    }
+
+    /// The partition's index, or `None` if its topic is not in focus.
+    fn add_partition(&mut self, partition: &TopicPartition, is_replicated: bool) -> Option<usize> {
+        let focus = &self.experiment.focus.topics;
+        let shows_all = focus.is_empty() || self.is_live;
+        let in_focus = focus.contains(&partition.topic) || shows_all && !partition.topic.starts_with("__");
+        if in_focus && self.partition(partition).is_none() {
+            self.partition_index.insert(partition.clone(), self.partitions.len());
+            self.partitions.push(PartitionState { is_replicated, leader: None, partition_epoch: None });
+            self.story
+                .partitions
+                .push(ShownPartition { topic: partition.topic.clone(), partition: partition.partition });
+        }
+        self.partition(partition)
+    }
+
+    pub(super) fn partition(&self, partition: &TopicPartition) -> Option<usize> {
+        self.partition_index.get(partition).copied()
+    }
+
+    pub(super) fn observe_partitions(&mut self, event: &Event) {
+        for note in event.notes() {
+            match note {
+                Note::TopicCreated { topic, partitions } => {
+                    for partition in 0..*partitions {
+                        self.add_partition(&TopicPartition { topic: topic.clone(), partition }, false);
+                    }
+                }
+                Note::PartitionChanged {
+                    partition, leader, leader_epoch, partition_epoch, in_sync_replicas, ..
+                } => {
+                    let Some(index) = self.add_partition(partition, false) else { continue };
+                    let state = &mut self.partitions[index];
+                    state.is_replicated |= in_sync_replicas.len() > 1;
+                    // Every replica reports the same change.
+                    if state.is_replicated && state.partition_epoch < Some(*partition_epoch) {
+                        state.partition_epoch = Some(*partition_epoch);
+                        self.story.decisions.push(Decision {
+                            event: event.id.ordinal,
+                            at: self.at(event),
+                            partition: index,
+                            leader: *leader,
+                            leader_epoch: *leader_epoch,
+                            in_sync_replicas: in_sync_replicas.clone(),
+                        });
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+}

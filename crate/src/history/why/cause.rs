@@ -1,0 +1,120 @@
+//! Which record to explain, and the reasons why a fault can affect one. The page turns a reason into a sentence.
+
+use serde::{Deserialize, Serialize};
+
+use crate::node::TopicPartition;
+
+/// A record of a scene. The fields that it shares with [`RecordView`](crate::view::scene::RecordView) mean the same.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(default)]
+#[non_exhaustive]
+pub struct WhyQuery {
+    pub record: Option<usize>,
+    pub partition: Option<TopicPartition>,
+    pub offset: Option<i64>,
+    pub value: Option<String>,
+    pub anomaly: Option<Anomaly>,
+    /// The client that lists the record. Consumers can repeat or skip the same record for different reasons.
+    pub client: Option<String>,
+    /// The group of that client, or the share group whose state of the record is meant.
+    pub group: Option<String>,
+}
+
+/// The values of [`RecordMark`](crate::history::status::RecordMark) that have a cause.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Anomaly {
+    Lost,
+    Duplicate,
+    Reordered,
+    Skipped,
+    Missed,
+}
+
+/// What let a fault affect a record. A `leader` is the node id of the broker that was elected without the record.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(tag = "kind", rename_all = "kebab-case", rename_all_fields = "camelCase")]
+#[non_exhaustive]
+pub enum WhyReason {
+    // --- lost ---
+    /// With acks=0, no leader appended it.
+    NeverAppended,
+    /// With acks=0 or 1, no follower had copied it, or the next leader had not.
+    NotReplicated { acks: u8, leader: Option<i32> },
+    /// With acks=all, the leader was the whole ISR.
+    AloneInIsr,
+    /// The partition has one replica, whose disk lost the record.
+    SingleReplica,
+    /// Every replica that had it lost it from its disk.
+    AllCopiesLost,
+    /// The leader came from outside the ISR: by the topic's setting, or at an administrator's request. With `was_alone`,
+    /// the previous leader had been the whole ISR when it acknowledged the record with acks=all.
+    UncleanElection { leader: i32, is_requested: bool, was_alone: bool },
+    /// The next leader had lost it from its disk, and no follower that had it was eligible. Either flag alone explains
+    /// that; with neither, the eligible replicas had shut down uncleanly.
+    NoEligibleFollower { is_elr_off: bool, is_min_isr_1: bool },
+    /// The leader had truncated it as a follower, because `truncation-by-leader-epoch` is off.
+    TruncatedToHighWatermark { leader: i32 },
+    /// Another rule of the protocol is off.
+    RuleOff { leader: i32, rule: &'static str },
+    // --- twice in a log, or out of order ---
+    /// The broker appended a batch twice.
+    BatchRepeated { is_idempotent: bool },
+    /// The application sent it again.
+    SentTwice,
+    /// As `SentTwice`, by a program that reads its input in a group and uses no transaction.
+    SentTwiceWithoutTransaction,
+    /// A producer with another `transactional.id` had sent it.
+    NotFenced { first: String },
+    /// A later batch was appended first.
+    Overtaken { is_idempotent: bool, was_retried: bool },
+    // --- repeated or skipped by a consumer ---
+    /// The group had not committed its offset.
+    NotCommitted { is_automatic: bool },
+    /// Its offset was to be committed by a transaction.
+    TransactionNotCommitted,
+    /// The consumer left its group, without a commit, because it polled too late.
+    PollIntervalExceeded { interval_ms: i64 },
+    /// The consumer has no group, or joined one that has no offset beyond the record.
+    NoCommittedOffset,
+    /// The application chose its position.
+    Sought,
+    /// The group's committed offset was lowered or deleted.
+    OffsetReset,
+    /// The program processed it twice without polling it twice, or selected it twice from its database.
+    ProcessedTwice,
+    /// The group committed its offset although it was not processed.
+    CommittedEarly { is_automatic: bool, is_auto_commit_on: bool },
+    /// The log start offset passed it before the consumer did: by retention, or at an administrator's request.
+    DeletedUnread { is_retention: bool },
+    // --- real clients ---
+    /// The producer sent its retry to another partition, where idempotence cannot detect it.
+    RetriedElsewhere,
+    /// The consumer fetched it twice.
+    FetchedAgain,
+    /// The producer retried it with other records, although it had been acknowledged.
+    RetriedAfterAcknowledgement,
+    // --- in a log, but not for `read_committed` ---
+    /// Its transaction was aborted.
+    Aborted,
+
+    // --- delivered again or archived in a share group ---
+    /// A member released it.
+    Released,
+    /// Its holder did not acknowledge it in time.
+    LockExpired,
+    /// The leader released it when its holder's share session ended.
+    ShareSessionClosed,
+    /// The leader changed while it was acquired.
+    LockNotStored,
+    /// An administrator lowered the group's start offset.
+    StartOffsetReset,
+    /// A member rejected it.
+    Rejected,
+    /// It was not accepted in as many deliveries as the group allows.
+    DeliveryLimit { deliveries: i16 },
+}

@@ -1,0 +1,283 @@
+//! A record that a consumer repeated or skipped: compares its deliveries with the commits of the consumer's group.
+
+use super::past::Past;
+use super::{Finding, Link, LinkEvent, WhyQuery, WhyReason};
+use crate::client::ConsumerSettings;
+use crate::history::observer::consumption::Consumed;
+use crate::history::payload::value_text;
+use crate::history::state::client_of;
+use crate::node::{Command, EffectKind, Input, Note, Observation, RemovalReason, Reply, TopicPartition};
+use crate::runner::ProcessedRecord;
+use crate::sim::{Event, EventKind, Fault, ProcessId};
+
+/// An event in which a client polled or processed the record.
+#[derive(Clone, Copy)]
+struct Delivery<'a> {
+    client: usize,
+    process: ProcessId,
+    event: &'a Event,
+}
+
+/// A consumer, and the partition and offset of the record.
+struct Consumer<'b, 'a> {
+    past: &'b Past<'a>,
+    client: usize,
+    group: Option<String>,
+    partition: &'b TopicPartition,
+    offset: i64,
+}
+
+/// `None` unless the client, or the client and another member of its group, had the record twice.
+pub(super) fn repeated(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
+    let polled_again = Consumer::new(past, client, query).and_then(|consumer| consumer.polled_again());
+    polled_again.or_else(|| processed_again(past, client, query))
+}
+
+/// `None` unless the query names a real client that fetched the record twice. Its frames do not show why.
+pub(super) fn fetched_again(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
+    let (name, queried, offset) = (query.client.as_ref()?, query.partition.as_ref()?, query.offset?);
+    let fetches_record = |event: &&Event| {
+        event.notes().any(|note| {
+            let Note::Observed(Observation::Fetched { client, partition, fetch_offset, next_offset, .. }) = note else {
+                return false;
+            };
+            let client = event.process().and_then(|process| past.lab().real_client(process, *client));
+            partition == queried
+                && (*fetch_offset..*next_offset).contains(&offset)
+                && client.is_some_and(|client| client.name == *name)
+        })
+    };
+    let mut fetches = past.events().rev().filter(fetches_record).map(|event| past.link(event, LinkEvent::Polled));
+    Some(Finding::new(fetches.next()?, WhyReason::FetchedAgain, vec![fetches.next()?]))
+}
+
+/// `None` unless the client has skipped the record.
+pub(super) fn skipped(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
+    let consumer = Consumer::new(past, client, query)?;
+    let position = (consumer.partition, consumer.offset);
+    let is_queried = |of: &Consumed<'_>| matches!(of, Consumed::Skipped(of) if (&of.partition, of.offset) == position);
+    past.observer.consumed(client)?.into_iter().find(is_queried)?;
+    let poll = consumer.polls().into_iter().rfind(|poll| poll.client == client)?;
+    let later = || between(past, poll.event.id.ordinal, u64::MAX);
+    let commit = later().find_map(|event| consumer.commit(event).filter(|commit| consumer.is_covered_by(commit)))?;
+    let is_commit_call = |event: &Event| {
+        let owner = event.process().and_then(|process| client_of(past.lab(), process));
+        owner.is_some_and(|owner| past.lab().programs().owner_of(owner) == client)
+            && matches!(
+                command(event),
+                Some(Command::CommitSync { .. } | Command::CommitAsync { .. } | Command::Transaction(_))
+            )
+    };
+    let is_auto_commit_on = consumer.is_auto_commit_on(client);
+    let is_automatic = is_auto_commit_on && !between(past, poll.event.id.ordinal, commit.event).any(is_commit_call);
+    let links = vec![past.link(poll.event, LinkEvent::Polled), commit];
+    let reason = WhyReason::CommittedEarly { is_automatic, is_auto_commit_on };
+    Some(Finding::new(first_stop(past, poll, u64::MAX)?, reason, links))
+}
+
+/// The events from one ordinal to another, including both.
+fn between<'a>(past: &Past<'a>, from: u64, to: u64) -> impl DoubleEndedIterator<Item = &'a Event> {
+    past.events().filter(move |event| (from..=to).contains(&event.id.ordinal))
+}
+
+fn command(event: &Event) -> Option<&Command> {
+    match &event.what {
+        EventKind::Handled { input: Input::Command(_, command), .. } => Some(command),
+        _ => None,
+    }
+}
+
+/// The first close or crash of a client from a delivery to event `to`.
+fn first_stop(past: &Past<'_>, delivery: Delivery<'_>, to: u64) -> Option<Link> {
+    first_stop_of(past, delivery.process, delivery.event.id.ordinal, to)
+}
+
+pub(super) fn first_stop_of(past: &Past<'_>, process: ProcessId, from: u64, to: u64) -> Option<Link> {
+    let mut own = between(past, from, to).filter(|event| event.process() == Some(process));
+    own.find_map(|event| match (&event.what, command(event)) {
+        (EventKind::Fault(Fault::Kill(_)), _) => past.fault(event),
+        (_, Some(Command::Close { .. })) => Some(past.link(event, LinkEvent::Closed)),
+        _ => None,
+    })
+}
+
+/// A row of the program's database, or a record that it polled once.
+fn processed_again(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
+    let is_queried = |record: &&ProcessedRecord| match query.partition.as_ref().zip(query.offset) {
+        Some(position) => position == (&record.partition, record.offset),
+        None => record.value.as_deref().map(value_text) == query.value,
+    };
+    let process = *past.lab().clients().get(client)?;
+    let mut deliveries = past.events().rev().flat_map(|event| {
+        let own = past.run.processing(event.id.ordinal).iter().filter(|processing| processing.client == client);
+        own.flat_map(|of| &of.records).filter(is_queried).map(move |_| Delivery { client, process, event })
+    });
+    let (second, first) = (deliveries.next()?, deliveries.next()?);
+    let [first_link, second_link] = [first, second].map(|of| past.link_of(process, of.event, LinkEvent::Processed));
+    let fault = first_stop(past, first, second.event.id.ordinal).unwrap_or_else(|| second_link.clone());
+    Some(Finding::new(fault, WhyReason::ProcessedTwice, vec![second_link, first_link]))
+}
+
+impl<'b, 'a> Consumer<'b, 'a> {
+    fn new(past: &'b Past<'a>, client: usize, query: &'b WhyQuery) -> Option<Self> {
+        let group = past.observer.config(client).remove("group.id");
+        Some(Consumer { past, client, group, partition: query.partition.as_ref()?, offset: query.offset? })
+    }
+
+    /// A client's current setting, given or by default.
+    fn setting(&self, client: usize, key: &str) -> Option<String> {
+        let default = || ConsumerSettings::known_keys().into_iter().find(|known| known.name == key)?.default;
+        self.past.observer.config(client).remove(key).or_else(default)
+    }
+
+    fn is_auto_commit_on(&self, client: usize) -> bool {
+        self.setting(client, "enable.auto.commit").is_some_and(|value| value.trim().eq_ignore_ascii_case("true"))
+    }
+
+    /// The polls of the consumer and its group that returned the record, oldest first.
+    fn polls(&self) -> Vec<Delivery<'a>> {
+        let has_record = |effect: &EffectKind| {
+            let EffectKind::Reply(_, Reply::Polled { records, .. }) = effect else { return false };
+            records.iter().any(|record| record.offset == self.offset && record.partition == *self.partition)
+        };
+        let polls = self.past.events().filter(|event| event.effects().iter().any(|effect| has_record(&effect.kind)));
+        let polls = polls.filter_map(|event| {
+            let process = event.process()?;
+            Some(Delivery { client: client_of(self.past.lab(), process)?, process, event })
+        });
+        let is_in_group = |client| self.group.is_some() && self.setting(client, "group.id") == self.group;
+        polls.filter(|poll| poll.client == self.client || is_in_group(poll.client)).collect()
+    }
+
+    /// The link of an event that commits an offset of the partition for the group, outside a transaction or in one.
+    fn commit(&self, event: &Event) -> Option<Link> {
+        event.notes().find_map(|note| match note {
+            Note::OffsetCommitted { group, partition, offset, .. } if self.is_own(group, partition) => {
+                Some(self.past.link(event, LinkEvent::Committed { committed_offset: *offset }))
+            }
+            _ => None,
+        })
+    }
+
+    /// Whether a committed offset is beyond the record.
+    fn is_covered_by(&self, commit: &Link) -> bool {
+        matches!(commit.what, LinkEvent::Committed { committed_offset } if committed_offset > self.offset)
+    }
+
+    fn is_own(&self, group: &str, partition: &TopicPartition) -> bool {
+        self.group.as_deref() == Some(group) && partition == self.partition
+    }
+
+    fn polled_again(&self) -> Option<Finding> {
+        let polls = self.polls();
+        let last = polls.iter().rposition(|poll| poll.client == self.client)?;
+        // A consumer that lost its partition can process a record after its successor has.
+        let &[first, second] = polls[last.saturating_sub(1)..].first_chunk()?;
+        let (past, from, to) = (self.past, first.event.id.ordinal, second.event.id.ordinal);
+        let mut links = vec![past.link(second.event, LinkEvent::Polled), past.link(first.event, LinkEvent::Polled)];
+        let last_commit = between(past, 0, to).rev().find_map(|event| self.commit(event));
+        let end = first_stop(past, first, to);
+        let (fault, reason) = if let Some(seek) = self.seek(second, from) {
+            links.push(seek.clone());
+            (end.filter(|end| end.event < seek.event).unwrap_or(seek), WhyReason::Sought)
+        } else if let Some(reset) = self.reset(from, to) {
+            (reset, WhyReason::OffsetReset)
+        } else {
+            links.extend(last_commit.clone());
+            let fault = end.or_else(|| self.removal(first, to));
+            let fault = fault.unwrap_or_else(|| past.link(second.event, LinkEvent::Rebalanced));
+            let reason = self.uncommitted(first, &fault, last_commit.as_ref())?;
+            (fault, reason)
+        };
+        Some(Finding::new(fault, reason, links))
+    }
+
+    /// The last seek in the partition from event `from` to a poll, by the process that made that poll.
+    fn seek(&self, poll: Delivery<'_>, from: u64) -> Option<Link> {
+        let own = between(self.past, from, poll.event.id.ordinal).filter(|event| event.process() == Some(poll.process));
+        let mut since_start = own.rev().take_while(|event| !matches!(event.what, EventKind::Booted { .. }));
+        let seek = since_start.find(
+            |event| matches!(command(event), Some(Command::Seek { partition, .. }) if partition == self.partition),
+        )?;
+        Some(self.past.link(seek, LinkEvent::Sought))
+    }
+
+    /// The event that lowered or deleted a committed offset beyond the record.
+    fn reset(&self, from: u64, to: u64) -> Option<Link> {
+        let (mut is_beyond, mut reset) = (false, None);
+        for event in between(self.past, from, to) {
+            for note in event.notes() {
+                let offset = match note {
+                    Note::OffsetCommitted { group, partition, offset, producer_id: None }
+                        if self.is_own(group, partition) =>
+                    {
+                        *offset
+                    }
+                    Note::OffsetDeleted { group, partition } if self.is_own(group, partition) => -1,
+                    _ => continue,
+                };
+                if std::mem::replace(&mut is_beyond, offset > self.offset) && !is_beyond {
+                    reset =
+                        Some(self.past.link(event, LinkEvent::OffsetReset { offset: (offset >= 0).then_some(offset) }));
+                }
+            }
+        }
+        reset
+    }
+
+    /// The group and member id with which a client last joined before an event.
+    fn membership(&self, client: usize, before: u64) -> Option<(&'a str, &'a str)> {
+        let own = self.past.observer.config(client).remove("client.id");
+        let own = own.as_deref().unwrap_or(self.past.client_name(client));
+        between(self.past, 0, before).rev().flat_map(Event::notes).find_map(|note| match note {
+            Note::MemberJoined { group, member_id, client_id } if client_id == own => Some((&**group, &**member_id)),
+            _ => None,
+        })
+    }
+
+    /// How a running client lost its membership between a poll and event `to`.
+    fn removal(&self, poll: Delivery<'_>, to: u64) -> Option<Link> {
+        let from = poll.event.id.ordinal;
+        let (_, member) = self.membership(poll.client, from)?;
+        between(self.past, from, to).find_map(|event| {
+            let kind = event.notes().find_map(|note| match note {
+                Note::MemberRemoved { member_id, reason, .. } if member_id == member => Some(match reason {
+                    RemovalReason::SessionTimeout => LinkEvent::SessionExpired,
+                    _ => LinkEvent::LeftGroup,
+                }),
+                _ => None,
+            })?;
+            Some(self.past.link_of(poll.process, event, kind))
+        })
+    }
+
+    /// Why the group had no offset beyond the record at a fault. `None` if it had committed one.
+    fn uncommitted(&self, poll: Delivery<'_>, fault: &Link, last_commit: Option<&Link>) -> Option<WhyReason> {
+        let (past, from) = (self.past, poll.event.id.ordinal);
+        let joined = self.membership(poll.client, from).map(|(group, _)| group);
+        if self.group.is_none() || joined.is_some_and(|joined| Some(joined) != self.group.as_deref()) {
+            return Some(WhyReason::NoCommittedOffset);
+        }
+        let program = past.lab().programs();
+        let is_transactional = (0..past.lab().clients().len()).any(|client| {
+            program.owner_of(client) == poll.client && past.observer.config(client).contains_key("transactional.id")
+        });
+        if is_transactional {
+            return Some(WhyReason::TransactionNotCommitted);
+        }
+        if last_commit.is_some_and(|commit| self.is_covered_by(commit) && commit.event < fault.event) {
+            return None;
+        }
+        let is_poll = |event: &&Event| {
+            let polled = |effect: &EffectKind| matches!(effect, EffectKind::Reply(_, Reply::Polled { .. }));
+            event.process() == Some(poll.process) && event.effects().iter().any(|effect| polled(&effect.kind))
+        };
+        let idle_us = fault.at - past.at(between(past, from, fault.event).rfind(is_poll)?);
+        let interval_ms: i64 = self.setting(poll.client, "max.poll.interval.ms")?.trim().parse().ok()?;
+        Some(if fault.what == LinkEvent::LeftGroup && idle_us / 1000 >= interval_ms {
+            WhyReason::PollIntervalExceeded { interval_ms }
+        } else {
+            WhyReason::NotCommitted { is_automatic: self.is_auto_commit_on(poll.client) }
+        })
+    }
+}

@@ -1,0 +1,322 @@
+//! A record that a leader appended and the log no longer has: follows its copies, and finds the election that lost it.
+
+use super::past::{Past, cuts};
+use super::{Finding, Link, LinkEvent, WhyReason};
+use crate::config::topic_key;
+use crate::history::accumulated::{Append, Leadership, Send};
+use crate::history::observer::logs::PartitionLog;
+use crate::history::state::{node_of, servers};
+use crate::node::{Note, Rule, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::sim::{Event, EventKind, Fault, ProcessId};
+use crate::wire::ApiKey;
+
+/// A replica's copy of the record.
+#[derive(Clone, Copy)]
+enum RecordCopy<'a> {
+    /// With the disk fault since which the log has not been loaded.
+    Kept(Option<&'a Event>),
+    /// By this disk fault.
+    Destroyed(&'a Event),
+    Truncated,
+}
+
+/// A change of leader, as the first broker applied it.
+#[derive(Clone)]
+struct Election<'a> {
+    event: &'a Event,
+    leader: i32,
+    /// The last leader before it.
+    previous: Option<i32>,
+    /// The leader was neither in the ISR nor an eligible leader replica.
+    is_unclean: bool,
+    /// An ElectLeaders request arrived since the election before.
+    is_requested: bool,
+    /// The last time before it that the ISR shrank under a leader.
+    isr_shrank: Option<Link>,
+}
+
+/// A fold over the events of one partition.
+struct Replicas<'b, 'a> {
+    past: &'b Past<'a>,
+    partition: &'b TopicPartition,
+    append: Append,
+    /// By node: those that ever had the record.
+    copies: BTreeMap<i32, RecordCopy<'a>>,
+    leadership: Option<Leadership>,
+    last_leader: Option<i32>,
+    isr_shrank: Option<Link>,
+    is_election_requested: bool,
+    /// An election that the new leader has not applied yet.
+    pending: Option<Election<'a>>,
+    /// The first election since which no leader has had the record, with that leader's copy at the time.
+    loss: Option<(Election<'a>, Option<RecordCopy<'a>>)>,
+    links: Vec<Link>,
+}
+
+/// `None` if no leader appended the record.
+pub(super) fn explain(past: &Past<'_>, send: &Send) -> Option<Finding> {
+    let (partition, append) = (send.partition.as_ref()?, *send.appends.last()?);
+    let log = past.observer.logs().partitions.get(partition)?;
+    let leadership = past.run.oldest_history().partitions.get(partition).and_then(|known| known.leadership.clone());
+    let mut replicas = Replicas {
+        past,
+        partition,
+        append,
+        copies: BTreeMap::new(),
+        last_leader: leadership.as_ref().and_then(|known| known.leader),
+        leadership,
+        isr_shrank: None,
+        is_election_requested: false,
+        pending: None,
+        loss: None,
+        links: Vec::new(),
+    };
+    past.events().for_each(|event| replicas.observe(event));
+    replicas.finish(log);
+    let cause = replicas.cause(send, log);
+    let mut links = replicas.context();
+    links.extend(replicas.upcoming_truncations());
+    links.extend(replicas.links);
+    Some(match cause {
+        Some((fault, reason)) => Finding::new(fault, reason, links),
+        None => Finding { cause: None, links },
+    })
+}
+
+impl<'a> Replicas<'_, 'a> {
+    fn observe(&mut self, event: &'a Event) {
+        let Some(node) = event.process().and_then(|process| node_of(self.past.lab(), process)) else { return };
+        if matches!(event.what, EventKind::Fault(fault) if fault.disk_loss().is_some())
+            && let Some(RecordCopy::Kept(fault)) = self.copies.get_mut(&node)
+        {
+            *fault = Some(event);
+        }
+        let (name, Append { offset, leader_epoch: epoch, .. }) = (self.partition, self.append);
+        for note in event.notes() {
+            match note {
+                Note::Appended { partition, base_offset, last_offset, leader_epoch, .. }
+                    if partition == name
+                        && *leader_epoch == epoch
+                        && (*base_offset..=*last_offset).contains(&offset) =>
+                {
+                    self.copies.insert(node, RecordCopy::Kept(None));
+                }
+                Note::LogLoaded { partition, log_end, truncated, .. } if partition == name => {
+                    self.load(event, node, *log_end, *truncated);
+                }
+                Note::LogCreated { partition } if partition == name => self.load(event, node, 0, 0),
+                Note::Truncated { partition, log_end, .. }
+                    if partition == name && *log_end <= offset && self.has_copy(node) =>
+                {
+                    self.copies.insert(node, RecordCopy::Truncated);
+                    self.links.push(self.past.link(event, LinkEvent::Truncated { log_end_offset: *log_end }));
+                }
+                Note::PartitionChanged { partition, .. } if partition == name => {
+                    if let Some(leadership) = Leadership::of(note) {
+                        self.change(event, leadership);
+                    }
+                }
+                Note::BecameLeader { partition, leader_epoch, .. } if partition == name => {
+                    let is_current = self.leadership.as_ref().is_some_and(|known| known.leader_epoch == *leader_epoch);
+                    if let Some(election) = self.pending.take_if(|election| is_current && election.leader == node) {
+                        self.lead(election, event, *leader_epoch);
+                    }
+                }
+                Note::RequestReceived { api_key, .. } if ApiKey(*api_key) == ApiKey::ELECT_LEADERS => {
+                    self.is_election_requested = true;
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn has_copy(&self, node: i32) -> bool {
+        matches!(self.copies.get(&node), Some(RecordCopy::Kept(_)))
+    }
+
+    fn load(&mut self, event: &Event, node: i32, log_end: i64, torn_bytes: u64) {
+        let Some(&RecordCopy::Kept(fault)) = self.copies.get(&node) else { return };
+        if log_end > self.append.offset {
+            self.copies.insert(node, RecordCopy::Kept(None));
+            return;
+        }
+        self.copies.insert(node, fault.map_or(RecordCopy::Truncated, RecordCopy::Destroyed));
+        self.links.push(self.past.link(event, LinkEvent::Recovered { log_end_offset: log_end, bytes: torn_bytes }));
+    }
+
+    fn change(&mut self, event: &'a Event, new: Leadership) {
+        // Every broker reports the same change, and reports it again after a restart.
+        if self.leadership.as_ref().is_some_and(|known| known.partition_epoch >= new.partition_epoch) {
+            return;
+        }
+        let old = self.leadership.replace(new.clone()).unwrap_or_else(|| new.clone());
+        let Some(leader) = new.leader else { return };
+        if old.leader != new.leader {
+            self.pending = Some(Election {
+                event,
+                leader,
+                previous: self.last_leader,
+                is_unclean: !old.isr.contains(&leader) && !old.elr.contains(&leader),
+                is_requested: std::mem::take(&mut self.is_election_requested),
+                isr_shrank: self.isr_shrank.take(),
+            });
+        } else if new.isr.len() != old.isr.len() {
+            let what = LinkEvent::IsrShrank { replicas: new.isr.len() };
+            let link = self.process(leader).map(|leader| self.past.link_of(leader, event, what));
+            self.isr_shrank = link.filter(|_| new.isr.len() < old.isr.len());
+        }
+        self.last_leader = Some(leader);
+    }
+
+    fn lead(&mut self, election: Election<'a>, event: &Event, leader_epoch: i32) {
+        if event.id.ordinal < self.append.event || self.has_copy(election.leader) {
+            self.loss = None;
+        } else if self.loss.is_none()
+            && let Some(leader) = self.process(election.leader)
+        {
+            self.links.push(self.past.link_of(leader, event, LinkEvent::NewLeader { leader_epoch }));
+            let copy = self.copies.get(&election.leader).copied();
+            self.loss = Some((election, copy));
+        }
+    }
+
+    /// Adds what no broker has reported yet: the effect of a disk fault, and the last election.
+    fn finish(&mut self, log: &PartitionLog) {
+        for (node, copy) in &mut self.copies {
+            if let RecordCopy::Kept(Some(fault)) = *copy
+                && log.replicas.iter().any(|replica| replica.node == *node && replica.end <= self.append.offset)
+            {
+                *copy = RecordCopy::Destroyed(fault);
+            }
+        }
+        let is_commit = |note: &Note| matches!(note, Note::MetadataCommitted { .. });
+        let mut events = self.past.events().rev();
+        if let Some(event) = events.find(|event| event.notes().any(is_commit)) {
+            self.change(event, log.metadata.leadership.clone());
+        }
+        if let Some((election, known)) = self.pending.take().zip(self.leadership.as_ref()) {
+            let (event, leader_epoch) = (election.event, known.leader_epoch);
+            self.lead(election, event, leader_epoch);
+        }
+    }
+
+    fn process(&self, node: i32) -> Option<ProcessId> {
+        self.past.lab().servers().get(&node).copied()
+    }
+
+    /// The faults from the append to the election.
+    fn outages(&self) -> Vec<(Fault, &'a Event)> {
+        let end = self.loss.as_ref().map_or(u64::MAX, |(election, _)| election.event.id.ordinal);
+        self.past.outages(self.append.event, end)
+    }
+
+    /// Whether a fault stops a node, or separates it from another.
+    fn affects(&self, fault: &Fault, node: i32) -> bool {
+        self.process(node).is_some_and(|process| {
+            fault.process() == Some(process)
+                || self.past.lab().servers().values().any(|peer| cuts(fault, process, *peer))
+        })
+    }
+
+    /// The last fault of each replica, and the ISR that they left.
+    fn context(&self) -> Vec<Link> {
+        let (outages, history) = (self.outages(), self.past.observer.history.partitions.get(self.partition));
+        let nodes = history.into_iter().flat_map(|history| history.replicas.keys());
+        let faults = nodes.filter_map(|node| outages.iter().rfind(|(fault, _)| self.affects(fault, *node)));
+        let isr_shrank = self.loss.as_ref().map_or(&self.isr_shrank, |(election, _)| &election.isr_shrank);
+        faults.filter_map(|(_, event)| self.past.fault(event)).chain(isr_shrank.clone()).collect()
+    }
+
+    /// A record is lost with the election, but its copies stay until their replicas fetch from the new leader.
+    fn upcoming_truncations(&self) -> Vec<Link> {
+        let mut holders: Vec<i32> = self.copies.keys().copied().filter(|node| self.has_copy(*node)).collect();
+        let (run, mut links) = (self.past.run, Vec::new());
+        for event in (run.ordinal()..).map_while(|ordinal| run.event(ordinal)).take_while(|_| self.loss.is_some()) {
+            let node = event.process().and_then(|process| node_of(self.past.lab(), process));
+            for note in event.notes() {
+                if let Note::Truncated { partition, log_end, .. } = note
+                    && partition == self.partition
+                    && *log_end <= self.append.offset
+                    && let Some(index) = holders.iter().position(|holder| Some(*holder) == node)
+                {
+                    holders.remove(index);
+                    links.push(self.past.link(event, LinkEvent::WillTruncate { log_end_offset: *log_end }));
+                }
+            }
+        }
+        links
+    }
+
+    fn cause(&self, send: &Send, log: &PartitionLog) -> Option<(Link, WhyReason)> {
+        let destroyed = self.copies.values().filter_map(|copy| match copy {
+            RecordCopy::Destroyed(fault) => Some(*fault),
+            _ => None,
+        });
+        // Every copy was destroyed, so the election is not the cause.
+        if destroyed.clone().count() == self.copies.len() {
+            let reason = match (log.metadata.replicas.len(), self.copies.len(), send.acks_all) {
+                (1, ..) => WhyReason::SingleReplica,
+                (_, 1, true) => WhyReason::AloneInIsr,
+                (_, 1, false) => WhyReason::NotReplicated { acks: self.acks(send), leader: None },
+                _ => WhyReason::AllCopiesLost,
+            };
+            return Some((self.past.fault(destroyed.max_by_key(|fault| fault.id.ordinal)?)?, reason));
+        }
+        let (election, copy) = self.loss.as_ref()?;
+        let (leader, rules_off) = (election.leader, &self.past.lab().experiment().cluster.rules_off);
+        let (image, config) = servers(self.past.lab())
+            .filter_map(|(_, server)| Some((server.metadata()?, server.config())))
+            .max_by_key(|(image, _)| image.end_offset)?;
+        let allows_unclean = image
+            .topic_configs(&self.partition.topic, config)
+            .get(topic_key!("unclean.leader.election.enable" as bool));
+        // With ELR, the last known leader is elected from outside the ISR whatever the setting.
+        let is_unclean = election.is_unclean && (election.previous != Some(leader) || election.is_requested);
+        let is_off = |rule| rules_off.contains(&rule);
+        let rule_off = |rule: &Rule| {
+            let text = Rule::ALL.iter().find(|text| text.rule == *rule)?;
+            Some(WhyReason::RuleOff { leader, rule: text.name })
+        };
+        let reason = match copy {
+            _ if is_unclean && is_off(Rule::CleanElections) => rule_off(&Rule::CleanElections)?,
+            _ if is_unclean => WhyReason::UncleanElection {
+                leader,
+                is_requested: election.is_requested && !allows_unclean,
+                was_alone: send.acks_all && self.copies.len() == 1,
+            },
+            Some(RecordCopy::Destroyed(_)) if is_off(Rule::UncleanStopCostsEligibility) => {
+                rule_off(&Rule::UncleanStopCostsEligibility)?
+            }
+            Some(RecordCopy::Destroyed(_)) => WhyReason::NoEligibleFollower {
+                is_elr_off: !image.is_elr_enabled(),
+                is_min_isr_1: log.metadata.min_isr == 1,
+            },
+            Some(_) if is_off(Rule::TruncationByLeaderEpoch) => WhyReason::TruncatedToHighWatermark { leader },
+            None if !send.acks_all => WhyReason::NotReplicated { acks: self.acks(send), leader: Some(leader) },
+            _ => rule_off(rules_off.first()?)?,
+        };
+        let fault = match copy {
+            Some(RecordCopy::Destroyed(fault)) if !is_unclean => self.past.fault(fault),
+            _ => self.failover_fault(election),
+        };
+        Some((fault?, reason))
+    }
+
+    /// Why the leader before an election was replaced.
+    fn failover_fault(&self, election: &Election<'_>) -> Option<Link> {
+        let previous = election.previous?;
+        let outages = self.outages();
+        let own = outages.iter().rfind(|(fault, _)| fault.process() == self.process(previous));
+        match own.or_else(|| outages.iter().rfind(|(fault, _)| self.affects(fault, previous))) {
+            Some((_, event)) => self.past.fault(event),
+            None => Some(self.past.link_of(self.process(previous)?, election.event, LinkEvent::LeaderMoved)),
+        }
+    }
+
+    /// For a send without acks=all. Only with acks=0 does its callback have no offset.
+    fn acks(&self, send: &Send) -> u8 {
+        let callback = self.past.story().record(send.id).and_then(|record| record.ok);
+        u8::from(callback.is_none_or(|(_, offset)| offset >= 0))
+    }
+}

@@ -1,0 +1,121 @@
+//! Why a record is in its state: a chain of events, and for an anomaly the fault and the setting that caused it.
+
+mod cause;
+mod deliveries;
+mod link;
+mod loss;
+mod missed;
+mod past;
+mod requests;
+mod shares;
+mod walk;
+
+pub use cause::{Anomaly, WhyQuery, WhyReason};
+pub(crate) use link::{Link, LinkEvent};
+pub(crate) use shares::{covers, transitions};
+
+use self::past::Past;
+use super::observer::logs::Presence;
+use super::run::Run;
+use super::status::RecordMark;
+use crate::node::Note;
+use crate::sorting::SharedSort;
+
+/// What is known about the state of a record.
+#[derive(Default)]
+pub(crate) struct Finding {
+    /// The fault, which is also one of the links, and what let it affect the record.
+    pub cause: Option<(Link, WhyReason)>,
+    /// An effect comes before its causes.
+    pub links: Vec<Link>,
+}
+
+impl Finding {
+    fn new(fault: Link, reason: WhyReason, mut links: Vec<Link>) -> Finding {
+        links.push(fault.clone());
+        Finding { cause: Some((fault, reason)), links }
+    }
+}
+
+/// Explains a record at the run's position.
+pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
+    let past = Past::new(run);
+    let shared = shares::explain(&past, query).unwrap_or_default();
+    // In a share group, a second delivery explains a duplicate. The rules of consumer groups do not apply.
+    let is_explained = shared.cause.is_some() && query.group.is_some() && query.anomaly == Some(Anomaly::Duplicate);
+    let own = if is_explained { None } else { diagnose(&past, query) }.unwrap_or_default();
+    let (mut cause, mut found) = (own.cause.or(shared.cause), own.links);
+    found.extend(shared.links);
+    if let Some(marker) = abort_marker(&past, query) {
+        found.push(marker.clone());
+        cause.get_or_insert((marker, WhyReason::Aborted));
+    }
+    let mut links = query.record.map(|record| walk::of_record(&past, record)).unwrap_or_default();
+    if let Some((Link { what: LinkEvent::SentByApplication, event, .. }, _)) = cause {
+        links.retain(|link| link.event != event || !matches!(link.what, LinkEvent::SendCalled { .. }));
+    }
+    // A lost request and the callback have separate causes. Any other chain goes back in time.
+    let is_lost_request = matches!(links.first(), Some(Link { what: LinkEvent::FrameLost | LinkEvent::FrameCut, .. }));
+    for link in found {
+        if !links.contains(&link) {
+            links.push(link);
+        }
+    }
+    if !is_lost_request {
+        links.shared_sort_by_key(|link| std::cmp::Reverse(link.event));
+    }
+    Finding { cause, links }
+}
+
+/// The leader's append of the marker that aborted the record's transaction.
+fn abort_marker(past: &Past<'_>, query: &WhyQuery) -> Option<Link> {
+    let (queried, offset) = (query.partition.as_ref()?, query.offset?);
+    let log = past.observer.logs().partitions.get(queried)?;
+    log.entry_at(offset).filter(|entry| entry.mark == Some(RecordMark::Aborted) && entry.send == query.record)?;
+    let producer_id = log.reference().batch_at(offset)?.producer_id();
+    let mut later = log.reference().batches.iter().filter(|batch| batch.base_offset() > offset);
+    let marker = later.find(|batch| batch.is_control_batch() && batch.producer_id() == producer_id)?;
+    let position = (queried, marker.base_offset(), marker.partition_leader_epoch());
+    let appends_marker = |note: &Note| {
+        let Note::Appended { partition, base_offset, leader_epoch, .. } = note else { return false };
+        (partition, *base_offset, *leader_epoch) == position
+    };
+    let event = past.events().find(|event| event.notes().any(appends_marker))?;
+    Some(past.link(event, LinkEvent::AbortMarker { offset: marker.base_offset() }))
+}
+
+fn diagnose(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
+    let send = query.record.and_then(|record| past.observer.history.sends.get(record));
+    let consumers = 0..past.lab().clients().len();
+    let is_named = |client: &usize| query.client.as_ref().is_none_or(|name| past.client_name(*client) == name);
+    match query.anomaly {
+        Some(Anomaly::Duplicate) => {
+            let in_log = || requests::duplicate(past, send?, query.offset?);
+            let repeated = || {
+                consumers
+                    .filter(is_named)
+                    .find_map(|client| deliveries::repeated(past, client, query))
+                    .or_else(|| deliveries::fetched_again(past, query))
+            };
+            if query.client.is_some() { repeated().or_else(in_log) } else { in_log().or_else(repeated) }
+        }
+        Some(Anomaly::Reordered) => requests::reordered(past, send?, query.offset?),
+        Some(Anomaly::Skipped) => {
+            consumers.filter(is_named).find_map(|client| deliveries::skipped(past, client, query))
+        }
+        Some(Anomaly::Missed) => consumers.filter(is_named).find_map(|client| missed::explain(past, client, query)),
+        Some(Anomaly::Lost) | None => {
+            let send = send?;
+            match past.observer.logs().presence(send.id)? {
+                Presence::Lost if send.appends.is_empty() => requests::never_appended(past, send),
+                Presence::Lost => loss::explain(past, send),
+                Presence::Absent => loss::explain(past, send).map(|finding| Finding { cause: None, ..finding }),
+                Presence::Deleted => {
+                    let (_, deleted) = missed::deletion(past, send.partition.as_ref()?, send.appends.last()?.offset)?;
+                    Some(Finding { cause: None, links: vec![deleted] })
+                }
+                Presence::InLog(_) => None,
+            }
+        }
+    }
+}

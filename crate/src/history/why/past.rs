@@ -1,0 +1,112 @@
+//! The events up to a run's position, the faults among them, and their links.
+
+use super::{Link, LinkEvent};
+use crate::history::fault::{Appearance, FaultEvent, lane_process};
+use crate::history::observer::Observer;
+use crate::history::run::Run;
+use crate::history::story::Story;
+use crate::lab::Lab;
+use crate::node::EventId;
+use crate::sim::{Event, EventKind, Events, Fault, ProcessId};
+
+pub(super) struct Past<'a> {
+    pub run: &'a Run,
+    pub observer: Observer<'a>,
+}
+
+impl Events for Past<'_> {
+    fn get(&self, id: EventId) -> Option<&Event> {
+        self.event(id.ordinal)
+    }
+}
+
+impl<'a> Past<'a> {
+    pub fn new(run: &'a Run) -> Past<'a> {
+        Past { run, observer: Observer::new(run.snapshot()) }
+    }
+
+    pub fn lab(&self) -> &'a Lab {
+        self.observer.snapshot.lab
+    }
+
+    pub fn story(&self) -> &'a Story {
+        self.observer.snapshot.story
+    }
+
+    pub fn event(&self, ordinal: u64) -> Option<&'a Event> {
+        self.observer.snapshot.event(ordinal)
+    }
+
+    /// From the run's oldest history on. A live run has discarded the earlier ones.
+    pub fn events(&self) -> impl DoubleEndedIterator<Item = &'a Event> {
+        (self.run.oldest_history().events..self.run.ordinal()).filter_map(|ordinal| self.event(ordinal))
+    }
+
+    /// Microseconds since t = 0.
+    pub fn at(&self, event: &Event) -> i64 {
+        self.run.at_event(event.id.ordinal)
+    }
+
+    pub fn lane(&self, process: ProcessId) -> Option<usize> {
+        self.story().lanes.iter().position(|lane| lane.process == process)
+    }
+
+    pub fn client_name(&self, client: usize) -> &'a str {
+        self.lab().experiment().clients.get(client).map_or("", |client| &client.name)
+    }
+
+    /// A link in the lane of the event's own process.
+    pub fn link(&self, event: &Event, what: LinkEvent) -> Link {
+        let lane = event.process().and_then(|process| self.lane(process));
+        Link { event: event.id.ordinal, at: self.at(event), lane, what, frame: None }
+    }
+
+    /// A link in the lane of the process that the event is about.
+    pub fn link_of(&self, process: ProcessId, event: &Event, what: LinkEvent) -> Link {
+        Link { lane: self.lane(process), ..self.link(event, what) }
+    }
+
+    /// The link of an event that begins a fault.
+    pub fn fault(&self, event: &Event) -> Option<Link> {
+        let EventKind::Fault(fault) = &event.what else { return None };
+        let kind = Appearance::of(fault).why?;
+        let link =
+            self.link(event, LinkEvent::Fault { fault: FaultEvent::of(fault, |process| self.lane(process)), kind });
+        let (lane, frame) = match *fault {
+            Fault::Frame { write, .. } => {
+                let frame = self.story().frame_of(write);
+                (frame.and_then(|frame| Some(self.story().frame(frame)?.to)), frame)
+            }
+            _ => (lane_process(fault).and_then(|process| self.lane(process)), None),
+        };
+        Some(Link { lane, frame, ..link })
+    }
+
+    /// The faults of processes and links that were in effect at some time from event `from` to event `to`, oldest first.
+    pub fn outages(&self, from: u64, to: u64) -> Vec<(Fault, &'a Event)> {
+        let mut outages: Vec<(Fault, &Event)> = Vec::new();
+        for event in self.events().take_while(|event| event.id.ordinal <= to) {
+            match event.what {
+                EventKind::Fault(Fault::Frame { .. }) => {}
+                EventKind::Fault(fault) if Appearance::of(&fault).why.is_some() => outages.push((fault, event)),
+                EventKind::Fault(end) if event.id.ordinal < from => outages.retain(|(fault, _)| !ends(&end, fault)),
+                _ => {}
+            }
+        }
+        outages
+    }
+}
+
+fn ends(end: &Fault, fault: &Fault) -> bool {
+    match (*end, *fault) {
+        (Fault::MendLink { between, .. }, _) => cuts(fault, between.0, between.1),
+        (Fault::Continue(resumed), Fault::Stop(paused)) => resumed == paused,
+        (Fault::Start { process, .. }, _) => fault.process() == Some(process),
+        _ => false,
+    }
+}
+
+/// Whether a fault cuts the link between two processes, in either direction.
+pub(super) fn cuts(fault: &Fault, one: ProcessId, other: ProcessId) -> bool {
+    matches!(*fault, Fault::CutLink { between, .. } if between == (one, other) || between == (other, one))
+}

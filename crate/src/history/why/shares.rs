@@ -1,0 +1,120 @@
+//! A record in a share group: each of its deliveries, and why it was delivered again or archived.
+
+use super::deliveries::first_stop_of;
+use super::past::Past;
+use super::{Finding, Link, LinkEvent, WhyQuery, WhyReason};
+use crate::node::{AcknowledgeType, Note, RecordState, ShareTransition, TopicPartition, TransitionCause};
+use crate::sim::Event;
+
+pub(crate) fn transitions(event: &Event) -> impl Iterator<Item = &ShareTransition> {
+    event.notes().filter_map(|note| match note {
+        Note::ShareTransition(transition) => Some(&**transition),
+        _ => None,
+    })
+}
+
+pub(crate) fn covers(transition: &ShareTransition, group: &str, partition: &TopicPartition, offset: i64) -> bool {
+    transition.group == group
+        && transition.partition == *partition
+        && (transition.first_offset..=transition.last_offset).contains(&offset)
+}
+
+/// In the query's group. Without one, in the first group that has a cause, or else in the last.
+pub(super) fn explain(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
+    let (partition, offset) = (query.partition.as_ref()?, query.offset?);
+    let shares = past.observer.history.shares.partitions.iter().filter(|share| share.partition == *partition);
+    let shares = shares.filter(|share| query.group.as_ref().map_or(query.client.is_none(), |id| *id == share.group));
+    let findings = shares.map(|share| deliveries(past, &share.group, partition, offset));
+    findings.reduce(|first, next| if first.cause.is_some() { first } else { next })
+}
+
+fn deliveries(past: &Past<'_>, group: &str, partition: &TopicPartition, offset: i64) -> Finding {
+    let mut chain = Chain::default();
+    for event in past.events() {
+        for note in event.notes() {
+            match note {
+                Note::ShareTransition(transition) if covers(transition, group, partition, offset) => {
+                    chain.add(past, event, transition)
+                }
+                Note::SharePartitionLoaded { group: id, partition: loaded, leader_epoch, start_offset }
+                    if id == group && loaded == partition && *start_offset <= offset =>
+                {
+                    // The group coordinator, which has no leader epoch, reports an administrator's change.
+                    if *leader_epoch < 0 && !chain.finding.links.is_empty() {
+                        chain.finding.cause = None;
+                        chain.release(
+                            past.link(event, LinkEvent::StartOffsetReset { offset: *start_offset }),
+                            WhyReason::StartOffsetReset,
+                        );
+                    } else if chain.acquired_in.is_some() {
+                        chain.release(past.link(event, LinkEvent::ShareStateLoaded), WhyReason::LockNotStored);
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+    chain.finding.links.reverse();
+    chain.finding
+}
+
+/// A fold over one record's transitions.
+#[derive(Default)]
+struct Chain {
+    /// The oldest link is first.
+    finding: Finding,
+    /// The event of the current acquisition.
+    acquired_in: Option<u64>,
+    /// Why the record is available again. The next acquisition makes it the cause.
+    released: Option<(Link, WhyReason)>,
+}
+
+impl Chain {
+    fn release(&mut self, link: Link, reason: WhyReason) {
+        self.finding.links.push(link.clone());
+        (self.acquired_in, self.released) = (None, Some((link, reason)));
+    }
+
+    fn add(&mut self, past: &Past<'_>, event: &Event, transition: &ShareTransition) {
+        let delivery_count = transition.delivery_count;
+        let (what, reason) = match transition.cause {
+            TransitionCause::Fetched => (LinkEvent::Acquired { delivery_count }, None),
+            TransitionCause::Acknowledged(AcknowledgeType::Accept) => (LinkEvent::Accepted { delivery_count }, None),
+            TransitionCause::Acknowledged(AcknowledgeType::Release) => {
+                (LinkEvent::Released { delivery_count }, Some(WhyReason::Released))
+            }
+            TransitionCause::Acknowledged(AcknowledgeType::Reject) => {
+                (LinkEvent::Rejected { delivery_count }, Some(WhyReason::Rejected))
+            }
+            TransitionCause::LockExpired => (LinkEvent::LockExpired { delivery_count }, Some(WhyReason::LockExpired)),
+            TransitionCause::SessionClosed => {
+                (LinkEvent::ShareSessionClosed { delivery_count }, Some(WhyReason::ShareSessionClosed))
+            }
+            TransitionCause::Acknowledged(AcknowledgeType::Renew) | TransitionCause::Loaded | TransitionCause::Gap => {
+                return;
+            }
+        };
+        let is_acquired = transition.cause == TransitionCause::Fetched;
+        let process = past.observer.history.shares.process_of(&transition.member_id);
+        let lane = process.and_then(|process| past.lane(process));
+        let link = Link { lane, ..past.link(event, what) };
+        let acquired_in = std::mem::replace(&mut self.acquired_in, is_acquired.then_some(link.event));
+        let is_unacknowledged =
+            matches!(transition.cause, TransitionCause::LockExpired | TransitionCause::SessionClosed);
+        let stop = process
+            .zip(acquired_in)
+            .filter(|_| is_unacknowledged)
+            .and_then(|(process, from)| first_stop_of(past, process, from, link.event));
+        self.finding.links.extend(stop.iter().chain([&link]).cloned());
+        let fault = stop.unwrap_or(link);
+        match reason {
+            Some(WhyReason::Rejected) => self.finding.cause = Some((fault, WhyReason::Rejected)),
+            Some(_) if transition.state == RecordState::Archived => {
+                self.finding.cause = Some((fault, WhyReason::DeliveryLimit { deliveries: delivery_count }))
+            }
+            Some(reason) => self.released = Some((fault, reason)),
+            None if is_acquired => self.finding.cause = self.released.take(),
+            None => {}
+        }
+    }
+}

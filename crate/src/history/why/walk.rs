@@ -1,0 +1,184 @@
+//! Traverses the causes of a record's append, callback or lost request.
+
+use super::past::Past;
+use super::{Link, LinkEvent};
+use crate::history::story::{FrameRow, RecordStory, Story};
+use crate::node::{EffectKind, EventId, Input, Note, Reply};
+use crate::ordered::BTreeSet;
+use crate::sim::{Event, EventKind, Events, LostWhy, causes};
+
+/// The most consecutive causes without a link that are followed on one path.
+const UNRELATED_CAUSES_MAX: u32 = 8;
+
+struct Walk<'b, 'a> {
+    past: &'b Past<'a>,
+    story: &'a Story,
+    record: &'a RecordStory,
+    index: usize,
+    seen: BTreeSet<EventId>,
+    links: Vec<Link>,
+}
+
+/// The links of a send, and of the other sends in which a real client tried the same record.
+pub(super) fn of_record(past: &Past<'_>, index: usize) -> Vec<Link> {
+    let sends = &past.observer.history.sends;
+    let Some(own) = sends.get(index).filter(|send| send.observed_id.is_some()) else { return of_send(past, index) };
+    let mut links = Vec::new();
+    for send in sends.recent().iter().rev().filter(|send| send.original == own.original) {
+        for link in of_send(past, send.id) {
+            match link.what {
+                LinkEvent::Failed { .. } if send.is_extra_attempt => {}
+                LinkEvent::SendCalled { .. } if send.id != send.original => {
+                    links.push(Link { what: LinkEvent::SentByApplication, ..link })
+                }
+                _ => links.push(link),
+            }
+        }
+    }
+    links
+}
+
+/// The causes of a send's appends and of its callback, or before that of the loss of its last request.
+fn of_send(past: &Past<'_>, index: usize) -> Vec<Link> {
+    let story = past.story();
+    let Some(record) = story.record(index) else { return Vec::new() };
+    let lost = record.lost.filter(|_| record.landings.is_empty());
+    let appends = record.landings.iter().rev().map(|landing| landing.event);
+    let callback = [record.failed.map(|(event, _)| event), record.ok.map(|(event, _)| event)];
+    let mut walk = Walk { past, story, record, index, seen: BTreeSet::new(), links: Vec::new() };
+    for start in lost.into_iter().chain(appends).chain(callback.into_iter().flatten()) {
+        if let Some(event) = past.event(start) {
+            walk.visit(event.id, 0);
+        }
+    }
+    walk.links
+}
+
+impl Walk<'_, '_> {
+    fn visit(&mut self, id: EventId, unrelated: u32) {
+        if !self.seen.insert(id) {
+            return;
+        }
+        let past = self.past;
+        let Some(event) = past.get(id) else { return };
+        let before = self.links.len();
+        self.add_links(event);
+        let added = self.links.get(before..).unwrap_or_default();
+        if added.iter().any(|link| matches!(link.what, LinkEvent::SendCalled { .. })) {
+            return;
+        }
+        let unrelated = if added.is_empty() { unrelated + 1 } else { 0 };
+        if unrelated > UNRELATED_CAUSES_MAX {
+            return;
+        }
+        let is_fault = |event: &Event| matches!(event.what, EventKind::Fault(_));
+        for cause in causes(past, event, |effect| self.is_about_record(effect)) {
+            // A fault of the experiment has no further cause, and the warm-up explains nothing.
+            if past.get(cause).is_some_and(|cause| past.at(cause) >= 0 && (!is_fault(event) || is_fault(cause))) {
+                self.visit(cause, unrelated);
+            }
+        }
+    }
+
+    /// Whether an effect is about the record: its callback, or the batch that brought it into the log.
+    fn is_about_record(&self, effect: &EffectKind) -> bool {
+        match effect {
+            EffectKind::Reply(call, Reply::Acked(_) | Reply::Failed(_) | Reply::Threw(_)) => *call == self.record.call,
+            _ => self.append(effect).is_some(),
+        }
+    }
+
+    /// If an effect appends the record.
+    fn append(&self, effect: &EffectKind) -> Option<LinkEvent> {
+        let EffectKind::Note(Note::Appended { partition, base_offset, last_offset, .. }) = effect else { return None };
+        let index = self.record.partition?;
+        self.story
+            .partitions
+            .get(index)
+            .filter(|own| own.topic == partition.topic && own.partition == partition.partition)?;
+        let mut offsets = self.record.landings.iter().map(|landing| landing.offset);
+        let offset = offsets.find(|offset| (*base_offset..=*last_offset).contains(offset))?;
+        Some(LinkEvent::Appended { offset, partition_index: index })
+    }
+
+    fn add_links(&mut self, event: &Event) {
+        let (record_id, ordinal) = (self.index, event.id.ordinal);
+        let lane = event.process().and_then(|process| self.past.lane(process));
+        let sender = lane == Some(self.record.lane);
+        if let Some((ok, offset)) = self.record.ok
+            && ok == ordinal
+        {
+            self.link(event, lane, LinkEvent::Ok { record_id, offset: (offset >= 0).then_some(offset) }, None);
+        }
+        if let Some((failed, text_id)) = self.record.failed
+            && failed == ordinal
+        {
+            let exception = self.story.string(text_id as i64).unwrap_or_default().to_owned();
+            self.link(event, lane, LinkEvent::Failed { record_id, exception, text_id }, None);
+        }
+        match &event.what {
+            EventKind::Lost { write, why, .. } => {
+                let what = if *why == LostWhy::Cut { LinkEvent::FrameCut } else { LinkEvent::FrameLost };
+                self.link(event, lane, what, self.story.frame_written(*write));
+            }
+            EventKind::Fault(_) => self.links.extend(self.past.fault(event)),
+            EventKind::Handled { input, effects, .. } => {
+                for effect in effects {
+                    if let Some(append) = self.append(&effect.kind) {
+                        self.link(event, lane, append, None);
+                    }
+                    match &effect.kind {
+                        EffectKind::Note(Note::BatchExpired { records, age_ms, .. }) if sender => {
+                            self.link(event, lane, LinkEvent::Timeout { records: *records, ms: *age_ms }, None);
+                        }
+                        EffectKind::Note(Note::WaitingForMetadata { call, .. }) if *call == self.record.call => {
+                            self.link(event, lane, LinkEvent::WaitingForMetadata { record_id }, None);
+                        }
+                        _ => {}
+                    }
+                }
+                self.sent(event, lane);
+                if ordinal == self.record.sent {
+                    self.link(event, lane, LinkEvent::SendCalled { record_id: Some(record_id) }, None);
+                }
+                // The input comes last, because it caused the event's effects.
+                let what = match input {
+                    Input::Written { .. } => LinkEvent::Written,
+                    Input::Bytes { .. } => LinkEvent::FrameDelivered,
+                    _ => return,
+                };
+                let frame = event.cause.and_then(|write| self.story.frame_written(write));
+                if let Some(frame) = frame.filter(|frame| self.concerns(*frame)) {
+                    self.link(event, lane, what, Some(frame));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn carries(&self, frame: &FrameRow) -> bool {
+        let record = self.index as i64;
+        frame.records.0 <= record && record <= frame.records.1
+    }
+
+    /// Whether a frame carries the record, or is the response to one that does.
+    fn concerns(&self, frame: usize) -> bool {
+        let Some(frame) = self.story.frame(frame) else { return false };
+        self.carries(frame) || self.story.request_of(frame).is_some_and(|request| self.carries(request))
+    }
+
+    /// The frame that this event sent with the record in it.
+    fn sent(&mut self, event: &Event, lane: Option<usize>) {
+        let carries = |frame: &FrameRow| frame.event == event.id.ordinal && self.carries(frame);
+        let frame = self.story.numbered_frames().find(|(_, frame)| carries(frame)).map(|(id, _)| id);
+        if frame.is_some() {
+            self.link(event, lane, LinkEvent::FrameSent, frame);
+        }
+    }
+
+    /// If no process handled the event, as for a lost frame, the link's lane is the frame's destination.
+    fn link(&mut self, event: &Event, lane: Option<usize>, what: LinkEvent, frame: Option<usize>) {
+        let lane = lane.or_else(|| Some(self.story.frame(frame?)?.to));
+        self.links.push(Link { lane, frame, ..self.past.link(event, what) });
+    }
+}

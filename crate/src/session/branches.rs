@@ -1,0 +1,261 @@
+//! A session's branches, and the actions that extend and start them.
+
+use serde::Serialize;
+
+use super::journal::Journal;
+use super::replay::Replay;
+use super::{Session, SessionError};
+use crate::experiment::ControlError;
+use crate::history::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, Target, UserAction};
+use crate::history::run::{Intervention, Placement};
+use crate::history::unplayable::RunError;
+use crate::lab::Setting;
+use crate::message::{Localized, message};
+use crate::ordered::BTreeMap;
+use crate::sim::{FrameAction, WriteId};
+use crate::view::scene::Outcome;
+
+/// Beyond this the oldest branch is discarded, except for the first, the previous and the newest scripted one.
+const BRANCHES_MAX: usize = 20;
+
+pub(super) struct Branch {
+    pub id: u32,
+    pub journal: Journal,
+    pub outcome: Option<Outcome>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct BranchInfo {
+    pub id: u32,
+    pub current: bool,
+    /// Whether it was current before the last action.
+    pub previous: bool,
+    #[cfg_attr(target_arch = "wasm32", tsify(type = "Record<string, string>"))]
+    pub knobs: BTreeMap<String, String>,
+    /// Without the knobs.
+    pub actions: Vec<UserAction>,
+    /// Once it has been computed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outcome: Option<Outcome>,
+}
+
+/// Whether one more action can be taken at `us`.
+pub(super) fn check_limits(earlier_actions: usize, us: i64) -> Result<(), ControlError> {
+    if earlier_actions >= JOURNAL_MAX {
+        return Err(message!("session-too-many-actions", limit = JOURNAL_MAX).into());
+    }
+    if us > ACTION_US_MAX {
+        let hours = ACTION_US_MAX / 3_600_000_000;
+        return Err(message!("session-action-too-late", hours).into());
+    }
+    Ok(())
+}
+
+impl Session {
+    /// Replaces the journal's timed actions with those that the replay could take.
+    pub(super) fn settle_journal(&mut self, taken: Vec<Entry>) -> Result<(), Localized<SessionError>> {
+        self.unapplied.drain(..taken.len().min(self.unapplied.len()));
+        let journal = &mut self.branches[self.current].journal;
+        let was_scripted = journal.is_scripted();
+        journal.timed = taken.into_iter().map(Placement::Named).collect();
+        if self.link_error.is_none() {
+            let reason = self.unapplied.first().map(|text| self.rejection_reason(text));
+            self.link_error = reason.map(|reason| (reason.clone(), reason.to_string()));
+        }
+        let journal = self.journal();
+        if journal.is_scripted() && !was_scripted {
+            // No action applied, so the run is replayed with its narration.
+            let (journal, unapplied) = (journal.clone(), std::mem::take(&mut self.unapplied));
+            self.abandon_branch()?;
+            self.show(journal)?;
+            self.unapplied = unapplied;
+        }
+        Ok(())
+    }
+
+    /// Discards the current branch, unless it is the first, and returns to the previous one.
+    pub(super) fn abandon_branch(&mut self) -> Result<(), SessionError> {
+        if self.current > 0 {
+            self.branches.remove(self.current);
+        }
+        self.current = 0;
+        let previous = self.previous.take().filter(|id| self.branches.iter().any(|branch| branch.id == *id));
+        self.switch_to(previous.unwrap_or(0))
+    }
+
+    /// Takes an action. At the newest instant it extends the current branch; otherwise it starts a branch, or returns to the
+    /// one that has the same journal. If the action is refused, nothing changes.
+    ///
+    /// A knob or a setting reruns the experiment without the actions taken during the run, and moves to t = 0. The other
+    /// actions discard those taken after the position, and move to just after their own event, or in a live run past the
+    /// events of their instant.
+    pub(crate) fn take_action(&mut self, action: UserAction) -> Result<(), Localized<SessionError>> {
+        self.check_not_recorded()?;
+        if !action.is_from_start() {
+            check_limits(self.journal().timed.len(), self.run()?.at())?;
+        }
+        let intervention = match action {
+            UserAction::Knob { name, value } => {
+                return self.show(self.journal().with_knob(&self.lesson, name, value)?);
+            }
+            UserAction::Setting { target, key, value } => {
+                // The replay checks every other target, before it starts.
+                if let (Target::Client { name }, Ok(run)) = (&target, self.run()) {
+                    let setting = Setting { client: name.clone(), key: key.clone(), value: value.clone() };
+                    run.frontier().check_java_setting(&setting).map_err(RunError::Config)?;
+                }
+                return self.show(self.journal().with_setting(target, key, value));
+            }
+            UserAction::Reconfigure { client, key, value } => {
+                let setting = Setting { client, key, value };
+                self.run()?.lab().check_setting(&setting).map_err(RunError::Config)?;
+                Intervention::Reconfigure(setting)
+            }
+            UserAction::FrameFault { frame, fault, span_us } => {
+                let action = fault.action(span_us).ok_or(SessionError::SpanTooLong { span_us })?;
+                Intervention::FrameFault(self.seek_frame(frame)?, action)
+            }
+            UserAction::FrameError { frame, code } => {
+                Intervention::FrameFault(self.seek_frame(frame)?, FrameAction::Error(code))
+            }
+            UserAction::Program { client, text } => return self.show(self.journal().with_program(client, text)),
+            UserAction::Control(control) => {
+                self.run()?.lab().check_control(&control)?;
+                Intervention::Control(control)
+            }
+        };
+        let run = self.run()?;
+        let is_live = run.is_live() || matches!(intervention, Intervention::Control(_));
+        let (us, is_newest) = (run.at(), is_live && run.ordinal() >= run.story().next_ordinal());
+        let timed: Vec<Placement> = self.replay.act(intervention).into_iter().map(Placement::Named).collect();
+        if is_newest && timed.len() > self.journal().timed.len() && !self.is_narrated() {
+            self.rewrite(timed);
+        } else {
+            self.enter(Journal { timed, ..self.journal().without_timed() });
+        }
+        if is_live {
+            self.finish_instant(us)?;
+        }
+        Ok(())
+    }
+
+    /// Moves to where a frame is in flight.
+    fn seek_frame(&mut self, frame: String) -> Result<WriteId, SessionError> {
+        let run = self.run_mut()?;
+        let write = run.frame_named(&frame).filter(|write| run.at_event(write.ordinal) >= 0);
+        let (write, ordinal) = (write.ok_or(SessionError::UnknownFrame(frame.clone()))?, run.ordinal());
+        if !run.seek_in_flight(write)? {
+            run.seek_ordinal(ordinal)?;
+            return Err(SessionError::UnknownFrame(frame));
+        }
+        Ok(write)
+    }
+
+    /// Moves past the events that an action causes at its own instant, so that its effect shows while time is paused and
+    /// the next action is checked against it.
+    fn finish_instant(&mut self, us: i64) -> Result<(), SessionError> {
+        self.replay.run_until(us);
+        while !self.replay.is_done() {
+            self.replay.advance()?;
+        }
+        self.seek(us)
+    }
+
+    /// Whether the current branch is a lesson with its narration, which the reader can always return to.
+    fn is_narrated(&self) -> bool {
+        self.journal().is_scripted() && !self.variant().presentation.steps.is_empty()
+    }
+
+    /// Replaces the timed actions of the current branch.
+    fn rewrite(&mut self, timed: Vec<Placement>) {
+        let branch = &mut self.branches[self.current];
+        (branch.journal.timed, branch.outcome) = (timed, None);
+        self.unapplied.clear();
+    }
+
+    /// Removes the last action at or before the position, and moves to where it was taken. If later actions depend on it,
+    /// their branch is kept. False if there is none.
+    pub(crate) fn undo_action(&mut self) -> Result<bool, Localized<SessionError>> {
+        let mut journal = self.journal().clone();
+        let Some(index) = self.run()?.actions_taken().min(journal.timed.len()).checked_sub(1) else {
+            journal.timed.clear();
+            let is_undone = journal.settings.pop().is_some() || journal.programs.pop().is_some();
+            return if is_undone { self.show(journal).map(|()| true) } else { Ok(false) };
+        };
+        let is_last = index + 1 == journal.timed.len();
+        journal.timed.truncate(index);
+        let is_known = self.branches.iter().any(|branch| branch.journal == journal);
+        // A narration starts again only with a replay.
+        let needs_replay = journal.is_scripted() && !self.variant().presentation.steps.is_empty();
+        if needs_replay || self.replay.remove_action(index)?.is_none() {
+            self.replay = Replay::new(&self.lesson, &journal, self.seed)?;
+        }
+        let undone = self.current;
+        if is_last && !is_known {
+            self.rewrite(journal.timed);
+            return Ok(true);
+        }
+        self.enter(journal);
+        if is_last && undone > 0 {
+            self.branches.remove(undone);
+            (self.current, self.previous) = (self.current - usize::from(self.current > undone), None);
+        }
+        Ok(true)
+    }
+
+    /// Starts to replay a journal, as the current branch.
+    pub(super) fn show(&mut self, journal: Journal) -> Result<(), Localized<SessionError>> {
+        self.check_not_recorded()?;
+        self.replay = Replay::new(&self.lesson, &journal, self.seed)?;
+        self.enter(journal);
+        Ok(())
+    }
+
+    /// Makes the branch with this journal current, and adds it if it is new.
+    fn enter(&mut self, journal: Journal) {
+        (self.translation, self.unapplied) = (None, Vec::new());
+        if *self.journal() == journal {
+            return;
+        }
+        let previous = self.branches[self.current].id;
+        self.previous = Some(previous);
+        if let Some(known) = self.branches.iter().position(|branch| branch.journal == journal) {
+            self.current = known;
+            return;
+        }
+        if self.branches.len() == BRANCHES_MAX {
+            let scripted =
+                self.branches.iter().rfind(|branch| branch.journal.is_scripted()).map_or(0, |branch| branch.id);
+            let oldest = self.branches.iter().position(|branch| ![0, previous, scripted].contains(&branch.id));
+            self.branches.remove(oldest.unwrap_or(1));
+        }
+        self.current = self.branches.len();
+        self.branches.push(Branch { id: self.next_id, journal, outcome: None });
+        self.next_id += 1;
+    }
+
+    /// Oldest first.
+    pub fn branches(&self) -> Vec<BranchInfo> {
+        let info = |(index, branch): (usize, &Branch)| BranchInfo {
+            id: branch.id,
+            current: index == self.current,
+            previous: index != self.current && self.previous == Some(branch.id),
+            knobs: branch.journal.knobs.clone(),
+            actions: branch.journal.entries().into_iter().map(|entry| entry.action).collect(),
+            outcome: branch.outcome.clone(),
+        };
+        self.branches.iter().enumerate().map(info).collect()
+    }
+
+    /// Starts to replay the branch with this id.
+    pub fn switch_to(&mut self, id: u32) -> Result<(), SessionError> {
+        self.check_not_recorded()?;
+        let index = self.branches.iter().position(|branch| branch.id == id).ok_or(SessionError::UnknownBranch(id))?;
+        self.replay = Replay::new(&self.lesson, &self.branches[index].journal, self.seed)?;
+        (self.current, self.translation, self.unapplied) = (index, None, Vec::new());
+        Ok(())
+    }
+}

@@ -1,0 +1,94 @@
+//! A lesson's challenge, and whether the reader has solved it at the position.
+
+use serde::Serialize;
+
+use super::{Session, SessionError};
+use crate::experiment::Text;
+use crate::history::observer::Observer;
+use crate::script::expression::{ClientObservation, Expr, Ids, Observation, SendObservation, Value};
+
+/// The lists and functions that read single records. A summarized history has only the newest of those.
+const RECORD_LISTS: [Ids; 3] = [Ids::Log, Ids::Landed, Ids::FailedButLanded];
+const RECORD_FUNCTIONS: [Observation; 9] = [
+    Observation::Client(ClientObservation::Received),
+    Observation::Client(ClientObservation::Skipped),
+    Observation::Sends(SendObservation::Values),
+    Observation::Sends(SendObservation::Keys),
+    Observation::Sends(SendObservation::Partitions),
+    Observation::Sends(SendObservation::Offsets),
+    Observation::Sends(SendObservation::Reordered),
+    Observation::Sends(SendObservation::Aborted),
+    Observation::Sends(SendObservation::Open),
+];
+
+/// These stay whole while few records are processed, however many are received, as behind a poison record.
+const PROCESSED_FUNCTIONS: [Observation; 2] =
+    [Observation::Client(ClientObservation::Processed), Observation::Client(ClientObservation::Repeated)];
+
+/// The functions that count events. A live run discards its oldest.
+const EVENT_FUNCTIONS: [Observation; 3] = [Observation::Events, Observation::Requests, Observation::Responses];
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct ChallengeView {
+    pub task: Text,
+    pub hint: Text,
+    pub explanation: Text,
+    pub state: ChallengeState,
+    /// It fails if the reader acts too late.
+    pub timed: bool,
+    /// The actions of a share link that solves it.
+    pub solution: Vec<String>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum ChallengeState {
+    Open,
+    Solved,
+    /// The reader has to rewind or undo: `failed` holds, or the run has discarded what a condition needs.
+    Failed,
+}
+
+impl Session {
+    /// `None` if the lesson has no challenge.
+    pub fn challenge(&self) -> Result<Option<ChallengeView>, SessionError> {
+        let Some(challenge) = &self.variant().presentation.challenge else { return Ok(None) };
+        let run = self.run()?;
+        let observer = Observer::new(run.snapshot());
+        let is_summarized = observer.history.is_summarized;
+        let mut older = observer.history.clients.iter().flat_map(|client| client.records.older.values());
+        let lacks_processed = older.any(|older| older.processed > 0);
+        let lacks_events = run.oldest_history().events > observer.history.first_event;
+        let is_incomplete = |condition: &Expr| {
+            (is_summarized && (condition.uses(&RECORD_LISTS) || condition.calls(&RECORD_FUNCTIONS)))
+                || (lacks_processed && condition.calls(&PROCESSED_FUNCTIONS))
+                || (lacks_events && condition.calls(&EVENT_FUNCTIONS))
+                || observer.snapshot.lab.programs().lacks_items_for(condition)
+        };
+        let is_reached = challenge.goal.evaluate(&observer) == Some(Value::Bool(true));
+        let may_hold = |failed: &Expr| match failed.evaluate(&observer) {
+            Some(value) => value == Value::Bool(true) || is_incomplete(failed),
+            // A function of a whole log has no value once only the log's end is read.
+            None => is_summarized && is_reached,
+        };
+        let state = if challenge.failed.as_ref().is_some_and(may_hold) || is_incomplete(&challenge.goal) {
+            ChallengeState::Failed
+        } else if is_reached {
+            ChallengeState::Solved
+        } else {
+            ChallengeState::Open
+        };
+        Ok(Some(ChallengeView {
+            task: challenge.task.clone(),
+            hint: challenge.hint.clone(),
+            explanation: challenge.explanation.clone(),
+            state,
+            timed: challenge.timed,
+            solution: challenge.solution.clone(),
+        }))
+    }
+}

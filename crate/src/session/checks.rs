@@ -1,0 +1,168 @@
+//! How a run is checked: its facts, the invariants that it violated, and the programs that failed.
+
+use serde::Serialize;
+
+use super::{Session, SessionError};
+use crate::experiment::{Expected, Fact, FactKind, Judged, RunMode, Text};
+use crate::history::run::Run;
+use crate::message::Message;
+use crate::script::expression::Value;
+use crate::sim::{self, InvariantViolation};
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub struct Checks {
+    pub facts: Vec<FactView>,
+    /// In the events computed so far; likewise `failures`.
+    pub violations: Vec<Violation>,
+    /// The programs that could not continue, or did not finish in time.
+    pub failures: Vec<Message>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct FactView {
+    pub name: String,
+    pub text: Text,
+    #[cfg_attr(target_arch = "wasm32", tsify(type = r#""structural" | "timing""#))]
+    pub kind: &'static str,
+    /// At the end of the run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub value: Option<FactValue>,
+    /// If the value is a list.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    items: Option<Vec<String>>,
+    pub unit: FactUnit,
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
+    pub expected: String,
+    #[serde(rename = "expected")]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    expected_value: FactValue,
+    /// A published figure.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub book: Option<FactValue>,
+    /// Only at the end of a scripted run without failures, for a structural fact that applies to its knob values.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub holds: Option<bool>,
+    /// Where the expected value was recorded: `FILE#POINTER`.
+    pub source: String,
+}
+
+/// A list is given as text.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(untagged)]
+#[non_exhaustive]
+pub enum FactValue {
+    Number(i64),
+    Bool(bool),
+    Text(String),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum FactUnit {
+    Count,
+    Ms,
+    Text,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub struct Violation {
+    pub event: u64,
+    pub us: i64,
+    pub partition: String,
+    pub(crate) what: ViolationEvent,
+    /// The leader that lacks the records, the replica that differs, or the second leader.
+    pub node: i32,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(tag = "type", rename_all = "kebab-case", rename_all_fields = "camelCase")]
+pub(crate) enum ViolationEvent {
+    AcknowledgedLost { offset: i64, records: i64 },
+    LogsDiffer { offset: i64 },
+    TwoLeaders { leader_epoch: i32 },
+}
+
+impl From<Value> for FactValue {
+    fn from(value: Value) -> FactValue {
+        match value {
+            Value::Int(int) => FactValue::Number(int),
+            Value::Bool(bool) => FactValue::Bool(bool),
+            Value::Text(text) => FactValue::Text(text),
+            list @ (Value::List(_) | Value::Texts(_)) => FactValue::Text(list.to_string()),
+        }
+    }
+}
+
+impl Session {
+    pub(crate) fn check_results(&self) -> Result<Checks, SessionError> {
+        let run = self.run()?;
+        let (lab, has_ended) = (run.frontier(), run.has_ended());
+        let (measures, failures) = (lab.programs().measures(), run.failures());
+        let is_judged = has_ended && failures.is_empty() && self.journal().is_scripted();
+        let report = self.variant().report(lab.report(RunMode::Page, is_judged), measures);
+        let facts = lab.experiment().facts.iter().zip(report.facts);
+        let failures = failures.iter().map(|(client, reason)| Message::verbatim(client).with_detail(reason)).collect();
+        Ok(Checks {
+            facts: facts.map(|(fact, judged)| fact_view(fact, judged, has_ended)).collect(),
+            violations: run.story().violations().map(|(us, broken)| violation(run, us, broken)).collect(),
+            failures,
+        })
+    }
+}
+
+fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
+    FactView {
+        name: judged.name,
+        text: fact.text.clone(),
+        kind: fact.kind.name(),
+        items: judged.value.as_ref().filter(|_| has_ended).and_then(Value::items),
+        value: judged.value.filter(|_| has_ended).map(FactValue::from),
+        unit: match (&fact.expected, fact.kind) {
+            (Expected::Value(value), _) if !matches!(value, Value::Int(_)) => FactUnit::Text,
+            (_, FactKind::Timing) if fact.is.is_time() => FactUnit::Ms,
+            _ => FactUnit::Count,
+        },
+        expected: fact.expected.to_string(),
+        expected_value: match fact.expected {
+            // A JavaScript number cannot hold a larger one.
+            Expected::Value(Value::Int(int)) if int.unsigned_abs() < 1 << 53 => FactValue::Number(int),
+            Expected::Value(Value::Bool(bool)) => FactValue::Bool(bool),
+            _ => FactValue::Text(fact.expected.to_string()),
+        },
+        book: judged.book.map(FactValue::from),
+        holds: judged.holds,
+        source: format!("{}#{}", fact.source.file, fact.source.pointer),
+    }
+}
+
+fn violation(run: &Run, us: i64, broken: &InvariantViolation) -> Violation {
+    let (what, process) = match broken.how {
+        sim::Violation::AcknowledgedLost { offset, records, leader, .. } => {
+            (ViolationEvent::AcknowledgedLost { offset, records: records.into() }, leader)
+        }
+        sim::Violation::LogsDiffer { offset, node } => (ViolationEvent::LogsDiffer { offset }, node),
+        sim::Violation::TwoLeaders { leader_epoch, second, .. } => {
+            (ViolationEvent::TwoLeaders { leader_epoch }, second)
+        }
+    };
+    Violation {
+        event: broken.event.ordinal,
+        us,
+        partition: format!("{}-{}", broken.partition.topic, broken.partition.partition),
+        what,
+        node: run.frontier().servers().iter().find(|(_, of)| **of == process).map_or(-1, |(id, _)| *id),
+    }
+}

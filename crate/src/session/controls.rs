@@ -1,0 +1,180 @@
+//! What the playground reads: the journal, the commands that apply at the position, and the terminals.
+
+use serde::Serialize;
+
+use super::{Session, SessionError};
+use crate::console::{Reassignments, TerminalView};
+use crate::experiment::{
+    Acknowledgement, Client, ClientCommand, ClientKind, Control, NodeCommand, Role, ServerNode, Stream,
+    TransactionControl,
+};
+use crate::history::action::UserAction;
+use crate::history::story::since;
+use crate::lab::{Lab, TopicSummary};
+use crate::message::Message;
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct JournalEntry {
+    /// Microseconds since t = 0.
+    pub us: i64,
+    pub action: UserAction,
+    /// Why the cluster or the client refused it later.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
+    pub error: Option<String>,
+    #[serde(rename = "error", skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    error_message: Option<Message>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Controls {
+    pub nodes: Vec<NodeControls>,
+    pub clients: Vec<ClientControls>,
+    pub topics: Vec<TopicSummary>,
+    /// Whether each program has ended or reached its endless loop.
+    programs_ended: bool,
+    /// The reader's last admin request that has no answer yet.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pending_request: Option<UserAction>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct NodeControls {
+    pub id: i32,
+    pub broker: bool,
+    pub controller: bool,
+    pub commands: Vec<NodeCommand>,
+    /// Its static settings, including those that apply at its next start.
+    pub config: Vec<(String, String)>,
+    /// The console's commands that give it its share of the replicas, if it has fewer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reassignment: Option<String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ClientControls {
+    pub name: String,
+    #[cfg_attr(target_arch = "wasm32", tsify(type = "\"producer\" | \"consumer\" | \"share-consumer\""))]
+    pub kind: &'static str,
+    pub commands: Vec<ClientCommand>,
+    pub can_send: bool,
+    pub transaction_commands: Vec<TransactionControl>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stream: Option<Stream>,
+    /// Between two records of the stream, whose `per_second` is rounded up.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    stream_interval_us: Option<u64>,
+    /// Absent if its program processes no records.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub processing_ms: Option<u64>,
+    /// Of a share consumer that the reader has added.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub acknowledgement: Option<Acknowledgement>,
+    /// The name of the Java program that has created it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    java_program: Option<String>,
+    /// Those that its program sends to or reads.
+    pub topics: Vec<String>,
+    pub config: Vec<(String, String)>,
+}
+
+impl Session {
+    /// The actions of the current branch other than knobs, oldest first.
+    pub fn actions(&self) -> Vec<JournalEntry> {
+        let programs = self.run().ok().map(|run| run.frontier().programs());
+        let entries = self.numbered_actions().map(|(us, action, number)| {
+            let error = number.and_then(|number| programs?.action_error(number));
+            JournalEntry { us, action, error: error.map(Message::to_string), error_message: error.cloned() }
+        });
+        entries.collect()
+    }
+
+    /// Each action's time, and for a control the number by which the programs know it.
+    fn numbered_actions(&self) -> impl Iterator<Item = (i64, UserAction, Option<usize>)> {
+        let own = self.journal().entries().into_iter().map(|entry| (entry.position.us, entry.action));
+        let begun = self.run().ok().and_then(|run| run.frontier().programs().begun()).unwrap_or_default();
+        let of_host = self.recorded.iter().flat_map(|recorded| &recorded.controls);
+        let of_host = of_host.map(move |(at, control)| (since(begun, *at), UserAction::Control(control.clone())));
+        let mut controls = 0..;
+        own.chain(of_host).map(move |(us, action)| {
+            let number = matches!(action, UserAction::Control(_)).then(|| controls.next()).flatten();
+            (us, action, number)
+        })
+    }
+
+    /// The nodes, clients and topics at the position, with the commands that apply to each.
+    pub fn controls(&self) -> Result<Controls, SessionError> {
+        let lab = self.run()?.lab();
+        let (experiment, reassignments) = (lab.experiment(), lab.reassignments());
+        let clients = experiment.clients.iter().enumerate();
+        Ok(Controls {
+            nodes: experiment.cluster.nodes.iter().map(|node| node_controls(lab, node, &reassignments)).collect(),
+            clients: clients.filter_map(|(index, client)| client_controls(lab, index, client)).collect(),
+            topics: lab.topics(),
+            programs_ended: lab.programs().ended(),
+            pending_request: lab.programs().pending_admin_action().and_then(|pending| {
+                self.numbered_actions().find_map(|(_, action, number)| (number == Some(pending)).then_some(action))
+            }),
+        })
+    }
+
+    /// A terminal of the console at the position.
+    pub fn terminal(&self, terminal: usize) -> Result<TerminalView, SessionError> {
+        let lab = self.run()?.lab();
+        lab.check_control(&Control::Console { terminal, line: String::new() })?;
+        Ok(lab.terminal(terminal))
+    }
+
+    /// The candidates for the last word of a command line.
+    pub fn complete(&self, line: &str) -> Result<Vec<String>, SessionError> {
+        Ok(self.run()?.lab().complete(line))
+    }
+}
+
+fn node_controls(lab: &Lab, node: &ServerNode, reassignments: &Reassignments<'_>) -> NodeControls {
+    let commands = NodeCommand::ALL.iter().copied();
+    NodeControls {
+        id: node.id,
+        broker: node.roles.contains(&Role::Broker),
+        controller: node.roles.contains(&Role::Controller),
+        commands: commands.filter(|command| lab.check_node_command(node.id, *command).is_ok()).collect(),
+        config: node.config.clone().into_iter().collect(),
+        reassignment: reassignments.command_for(node.id),
+    }
+}
+
+fn client_controls(lab: &Lab, index: usize, client: &Client) -> Option<ClientControls> {
+    let kind = match client.kind {
+        ClientKind::Producer => "producer",
+        ClientKind::Consumer => "consumer",
+        ClientKind::ShareConsumer => "share-consumer",
+        ClientKind::Admin | ClientKind::Raw => return None,
+    };
+    let (programs, transaction_commands) = (lab.programs(), TransactionControl::ALL.iter().copied());
+    let (stream, interval) = programs.stream_of(index).unzip();
+    Some(ClientControls {
+        name: client.name.clone(),
+        kind,
+        commands: programs.client_commands(index),
+        can_send: lab.check_can_send(index).is_ok(),
+        transaction_commands: transaction_commands.filter(|one| lab.check_transaction(index, *one).is_ok()).collect(),
+        stream,
+        stream_interval_us: interval.map(|interval| interval.0),
+        acknowledgement: lab.acknowledgement_of(&client.name),
+        processing_ms: programs.processing_time(index).map(|time| time.as_ms()),
+        java_program: programs.is_started_by_program(index).then(|| programs.program_name(index).clone()),
+        topics: lab.experiment().program_of(&client.name).map(|program| program.topics()).unwrap_or_default(),
+        config: lab.config_of(client).into_iter().collect(),
+    })
+}

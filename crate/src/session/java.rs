@@ -1,0 +1,161 @@
+//! A Java program at the position, and the lines at which stepping through it stops.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Session, SessionError};
+use crate::experiment::{ClientCommand, Control};
+use crate::history::action::{Entry, UserAction};
+use crate::history::observer::Observer;
+use crate::history::run::Placement;
+use crate::history::story::Stop;
+use crate::java::{Location, Source, Stream, ThreadState};
+use crate::message::Message;
+use crate::runner::Ending;
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct JavaProcess {
+    pub files: Vec<Source>,
+    pub state: JavaState,
+    /// It has ended, and a fault or a later action starts it again.
+    will_restart: bool,
+    /// The line of the first file that it entered last, from 1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub line: Option<u32>,
+    /// Since its last start. Older lines are dropped.
+    pub output: Vec<PrintedLine>,
+    /// How many sends have succeeded since its last start.
+    pub sent: u64,
+    threads: Vec<ThreadState>,
+    /// The position on the clock of the threads' timeouts.
+    pub clock_us: u64,
+    /// Why its consumers have nothing to read, or that it is only computing.
+    pub idle: Vec<Message>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum JavaState {
+    Running,
+    /// It is running its shutdown hooks.
+    Stopping,
+    Exited {
+        code: i32,
+    },
+    Killed,
+    /// It has reached a limit, or something that is not supported.
+    Stopped {
+        why: Message,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        at: Option<Location>,
+    },
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct PrintedLine {
+    pub text: String,
+    pub is_error: bool,
+}
+
+/// The nearest stop of a program among the computed events.
+#[derive(Debug, Clone, Default, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct StopQuery {
+    pub program: String,
+    pub is_backward: bool,
+    /// Without them, every line and the program's end.
+    #[serde(default)]
+    pub breakpoints: Option<Vec<Location>>,
+    /// Where to search from, in place of the position.
+    #[serde(default)]
+    pub event: Option<u64>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct FoundStop {
+    pub event: u64,
+    pub us: i64,
+}
+
+#[doc(hidden)]
+impl Session {
+    /// `None` if there is no such program at the position. Threads are costly, and are left out unless asked for.
+    pub fn java_process(&self, name: &str, with_threads: bool) -> Result<Option<JavaProcess>, SessionError> {
+        let run = self.run()?;
+        let (programs, clients) = (run.lab().programs(), &run.lab().experiment().clients);
+        let Some(index) = clients.iter().position(|client| client.name == name) else { return Ok(None) };
+        let Some(java) = programs.inspect(index, with_threads) else { return Ok(None) };
+        let lifecycle = programs.lifecycle(index);
+        let observer = Observer::new(run.snapshot());
+        let own = (0..clients.len()).filter(|client| programs.owner_of(*client) == index);
+        let printed = |(stream, text): (_, &str)| PrintedLine { text: text.into(), is_error: stream == Stream::Error };
+        let starts_it = |placement: &Placement| {
+            let Placement::Named(Entry { action: UserAction::Control(control), .. }) = placement else { return false };
+            match control {
+                Control::Client { name, command: ClientCommand::Restart } | Control::RunJava { name, .. } => {
+                    own.clone().any(|client| clients[client].name == *name)
+                }
+                _ => false,
+            }
+        };
+        let mut later = self.journal().timed.iter().skip(run.actions_taken());
+        Ok(Some(JavaProcess {
+            will_restart: lifecycle.ending.is_some() && (programs.is_scripted(index) || later.any(starts_it)),
+            files: java.files.to_vec(),
+            state: match lifecycle.ending.cloned() {
+                None if lifecycle.is_interrupted => JavaState::Stopping,
+                None => JavaState::Running,
+                Some(Ending::Exited { code: Some(code), .. }) => JavaState::Exited { code },
+                Some(Ending::Exited { code: None, .. } | Ending::Killed) => JavaState::Killed,
+                Some(Ending::Stopped { why, at }) => JavaState::Stopped { why, at },
+            },
+            line: programs.line_of(index).map(|line| line + 1),
+            output: java.output.into_iter().map(printed).collect(),
+            sent: java.sent,
+            threads: java.threads,
+            clock_us: programs.begun().map_or(0, |begun| begun.0).saturating_add_signed(run.at()),
+            idle: own.filter_map(|client| observer.why_idle(client)).chain(lifecycle.busy_notice).collect(),
+        }))
+    }
+
+    /// The settings of a client that a Java program has created, at the position or else later in the run.
+    #[cfg(target_arch = "wasm32")]
+    pub(crate) fn created_config(&self, client: &str) -> Option<Vec<(String, String)>> {
+        let run = self.run().ok()?;
+        [run.lab(), run.frontier()].into_iter().find_map(|lab| {
+            let (index, client) = lab.experiment().clients.iter().enumerate().find(|(_, it)| it.name == client)?;
+            lab.programs().has_been_created(index).then(|| lab.config_of(client).into_iter().collect())
+        })
+    }
+
+    /// A program at the position as files that javac accepts, with its client's settings.
+    pub fn jvm_files(&self, name: &str) -> Vec<Source> {
+        self.replay.experiment().jvm_files(name).unwrap_or_default()
+    }
+
+    pub fn find_stop(&self, query: &StopQuery) -> Result<Option<FoundStop>, SessionError> {
+        let run = self.run()?;
+        let client = run.frontier().experiment().clients.iter().position(|client| client.name == query.program);
+        let is_wanted = |stop: &&Stop| {
+            let is_breakpoint = |lines: &Vec<Location>| stop.at.is_some_and(|at| lines.contains(&at));
+            Some(stop.client) == client && query.breakpoints.as_ref().is_none_or(is_breakpoint)
+        };
+        let (stops, from) = (&run.story().stops, query.event.unwrap_or(run.ordinal().saturating_sub(1)));
+        let found = match query.is_backward {
+            true => stops[..stops.partition_point(|stop| stop.event < from)].iter().rfind(is_wanted),
+            false => stops[stops.partition_point(|stop| stop.event <= from)..].iter().find(is_wanted),
+        };
+        Ok(found.map(|stop| FoundStop { event: stop.event, us: run.at_event(stop.event) }))
+    }
+}

@@ -1,0 +1,228 @@
+//! What defines a branch: knob values, settings from the start, and actions during the run.
+
+use super::link::ACTIONS_MAX;
+use crate::config::{BrokerConfigs, check_topic_configs};
+use crate::experiment::{Experiment, InvalidConfig, Lesson, Role, UnknownChoice, Variant};
+use crate::history::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, Target, UserAction};
+use crate::history::run::Placement;
+use crate::java::CompileError;
+use crate::lab::check_partition_count;
+use crate::message::{Argument, message};
+use crate::ordered::BTreeMap;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Journal {
+    /// The value of every knob.
+    pub knobs: BTreeMap<String, String>,
+    /// The index of the lesson's variant for `knobs`.
+    pub variant: usize,
+    /// At most one for each target and key.
+    pub settings: Vec<InitialSetting>,
+    /// The texts that replace Java programs, each with its client.
+    pub programs: Vec<(String, String)>,
+    /// Oldest first.
+    pub timed: Vec<Placement>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct InitialSetting {
+    target: Target,
+    key: String,
+    value: String,
+}
+
+impl Journal {
+    pub fn new(lesson: &Lesson, knobs: &BTreeMap<String, String>) -> Result<Journal, UnknownChoice> {
+        let knobs = lesson.variant(knobs)?.choices.clone();
+        let variant = lesson.variants.iter().position(|variant| variant.choices == knobs);
+        Ok(Journal {
+            variant: variant.ok_or(UnknownChoice::Combination)?,
+            knobs,
+            settings: Vec::new(),
+            programs: Vec::new(),
+            timed: Vec::new(),
+        })
+    }
+
+    pub fn variant<'a>(&self, lesson: &'a Lesson) -> &'a Variant {
+        &lesson.variants[self.variant]
+    }
+
+    /// Whether the run is the variant as its author wrote it. Only then do its narration and facts apply.
+    pub fn is_scripted(&self) -> bool {
+        self.is_original_experiment() && self.timed.is_empty()
+    }
+
+    pub fn is_original_experiment(&self) -> bool {
+        self.settings.is_empty() && self.programs.is_empty()
+    }
+
+    /// The actions other than knobs, in the order in which they apply.
+    pub fn entries(&self) -> Vec<Entry> {
+        let settings = self.settings.iter().cloned();
+        let settings = settings.map(|InitialSetting { target, key, value }| UserAction::Setting { target, key, value });
+        let timed = self.timed.iter().filter_map(|placement| match placement {
+            Placement::Named(entry) => Some(entry.clone()),
+            Placement::AtOrdinal(..) => None,
+        });
+        let programs = self.programs.iter().cloned().map(|(client, text)| UserAction::Program { client, text });
+        programs.chain(settings).map(Entry::from_start).chain(timed).collect()
+    }
+
+    /// Keeps the settings that are still valid, except for keys that the knob itself changes.
+    pub fn with_knob(&self, lesson: &Lesson, name: String, value: String) -> Result<Journal, UnknownChoice> {
+        let mut knobs = self.knobs.clone();
+        knobs.insert(name, value);
+        let mut journal = Journal::new(lesson, &knobs)?;
+        let (old, new) = (&self.variant(lesson).experiment, &journal.variant(lesson).experiment);
+        let value_in = |experiment, setting: &InitialSetting| config(experiment, &setting.target)?.get(&setting.key);
+        // A knob may choose another program, which the reader's would hide.
+        let is_same = |client: &str| old.java_program(client) == new.java_program(client);
+        journal.programs = self.programs.iter().filter(|(client, _)| is_same(client)).cloned().collect();
+        let mut kept = self.settings.clone();
+        kept.retain(|setting| value_in(old, setting) == value_in(new, setting));
+        journal.settings = kept.clone();
+        // Some settings are valid only together, so they are tried one by one only if they fail together.
+        if !journal.is_valid(lesson) {
+            journal.settings.clear();
+            for setting in kept {
+                journal.settings.push(setting);
+                if !journal.is_valid(lesson) {
+                    journal.settings.pop();
+                }
+            }
+        }
+        Ok(journal)
+    }
+
+    pub fn without_timed(&self) -> Journal {
+        let (knobs, settings, programs) = (self.knobs.clone(), self.settings.clone(), self.programs.clone());
+        Journal { knobs, variant: self.variant, settings, programs, timed: Vec::new() }
+    }
+
+    /// The text is compiled when the journal is replayed.
+    pub fn with_program(&self, client: String, text: String) -> Journal {
+        let mut journal = self.without_timed();
+        journal.programs.retain(|(other, _)| *other != client);
+        journal.programs.push((client, text));
+        journal
+    }
+
+    /// The setting is checked when the journal is replayed.
+    pub fn with_setting(&self, target: Target, key: String, value: String) -> Journal {
+        let mut journal = self.without_timed();
+        journal.settings.retain(|setting| setting.target != target || setting.key != key);
+        journal.settings.push(InitialSetting { target, key, value });
+        journal
+    }
+
+    /// Adds as many of a link's first actions as give a valid configuration, and returns their number.
+    pub fn with_link(&self, lesson: &Lesson, actions: &[String]) -> (Journal, usize) {
+        let mut journal = self.clone();
+        let mut valid = (self.clone(), 0);
+        // Knobs and settings come first. Each is checked by building the experiment, so there are few.
+        let mut from_start = 0;
+        for (index, text) in actions.iter().enumerate() {
+            let Some(entry) = Entry::parse(text, &journal.variant(lesson).experiment) else { break };
+            match entry.action {
+                _ if entry.action.is_from_start() && from_start == ACTIONS_MAX => break,
+                UserAction::Program { client, text } => journal = journal.with_program(client, text),
+                UserAction::Knob { name, value } => match journal.with_knob(lesson, name, value) {
+                    Ok(changed) => journal = changed,
+                    Err(_) => break,
+                },
+                UserAction::Setting { target, key, value } => journal = journal.with_setting(target, key, value),
+                _ if valid.1 < index || valid.0.timed.len() == JOURNAL_MAX || entry.position.us > ACTION_US_MAX => {
+                    break;
+                }
+                _ => {
+                    valid.0.timed.push(Placement::Named(entry));
+                    valid.1 += 1;
+                    continue;
+                }
+            }
+            from_start += 1;
+            // A later setting may resolve a conflict.
+            if journal.is_valid(lesson) {
+                valid = (journal.clone(), index + 1);
+            }
+        }
+        valid
+    }
+
+    fn is_valid(&self, lesson: &Lesson) -> bool {
+        self.experiment(lesson).is_ok_and(|experiment| experiment.validate_configs().is_ok())
+    }
+
+    /// The variant's experiment with the settings. Client and broker settings are checked when its processes are created.
+    pub fn experiment(&self, lesson: &Lesson) -> Result<Experiment, InvalidConfig> {
+        let mut experiment = self.variant(lesson).experiment.clone();
+        for (client, text) in &self.programs {
+            let first = |errors: Vec<CompileError>| errors.into_iter().next().map(|error| error.message);
+            let replaced = experiment.replace_java(client, text).map_err(first);
+            replaced.map_err(|why| InvalidConfig::new(client, why.unwrap_or_else(|| message!("file-invalid"))))?;
+        }
+        for InitialSetting { target, key, value } in &self.settings {
+            if matches!(target, Target::Brokers | Target::Node { .. }) {
+                check_partition_count(key, value)
+                    .map_err(|why| InvalidConfig { of: message!("setting-of-brokers"), why })?;
+            }
+            if let Target::Client { name } = target
+                && let Some(java) = experiment.java_creating_mut(name)
+            {
+                java.fixed.insert(key.clone(), value.clone());
+                continue;
+            }
+            for config in configs_mut(&mut experiment, target)? {
+                config.insert(key.clone(), value.clone());
+            }
+        }
+        for setting in &self.settings {
+            if let Target::Topic { name } = &setting.target {
+                check_topic(&experiment, name)?;
+            }
+        }
+        Ok(experiment)
+    }
+}
+
+/// A target's keys. For the brokers, those of the first one.
+pub(super) fn config<'a>(experiment: &'a Experiment, target: &Target) -> Option<&'a BTreeMap<String, String>> {
+    Some(match target {
+        Target::Client { name } => &experiment.client(name)?.config,
+        Target::Topic { name } => &experiment.topics.iter().find(|topic| topic.name == *name)?.config,
+        Target::Brokers => &experiment.cluster.nodes.iter().find(|node| node.roles.contains(&Role::Broker))?.config,
+        Target::Node { id } => &experiment.cluster.nodes.iter().find(|node| node.id == *id)?.config,
+    })
+}
+
+fn configs_mut<'a>(
+    experiment: &'a mut Experiment,
+    target: &Target,
+) -> Result<Vec<&'a mut BTreeMap<String, String>>, InvalidConfig> {
+    Ok(match target {
+        Target::Client { name } => {
+            let client = experiment.clients.iter_mut().find(|client| client.name == *name);
+            vec![&mut client.ok_or_else(|| InvalidConfig::new(name, message!("control-unknown-client")))?.config]
+        }
+        Target::Topic { name } => {
+            let topic = experiment.topics.iter_mut().find(|topic| topic.name == *name);
+            vec![&mut topic.ok_or_else(|| InvalidConfig::new(name, message!("setting-unknown-topic")))?.config]
+        }
+        Target::Brokers => experiment.cluster.nodes.iter_mut().map(|node| &mut node.config).collect(),
+        Target::Node { id } => {
+            let node = experiment.cluster.nodes.iter_mut().find(|node| node.id == *id);
+            let unknown = || InvalidConfig { of: message!("file-node", id), why: message!("setting-unknown-node") };
+            vec![&mut node.ok_or_else(unknown)?.config]
+        }
+    })
+}
+
+/// Checks a topic's keys as the controller will during the warm-up.
+fn check_topic(experiment: &Experiment, name: &str) -> Result<(), InvalidConfig> {
+    let topic = experiment.topics.iter().find(|topic| topic.name == name);
+    let (Some(topic), Some(node)) = (topic, experiment.cluster.nodes.first()) else { return Ok(()) };
+    let server = experiment.simulated_server(node)?;
+    check_topic_configs(&topic.config, BrokerConfigs { node: None, cluster: None, server: server.config() })
+        .map_err(|error| InvalidConfig::new(name, error.to_message()))
+}

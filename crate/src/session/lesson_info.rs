@@ -1,0 +1,254 @@
+//! What changes only with the journal: a lesson's texts, knobs, settings and programs.
+
+use serde::Serialize;
+
+use super::journal::config;
+use super::{Session, SessionError};
+use crate::experiment::{ADMIN, Ask, CellText, Client, ClientKind, Detail, Tab, Text};
+use crate::history::action::{Entry, Target, UserAction};
+use crate::history::run::{Placement, Run};
+use crate::message::Message;
+use crate::ordered::BTreeMap;
+use crate::script::program::plugins::Does;
+use crate::script::program::{Action, Program, StatementKind};
+use crate::view::scene::ClientRole;
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct LessonInfo {
+    pub name: String,
+    /// Differs from `name` if a knob has chosen another experiment's scenario.
+    pub experiment: String,
+    pub title: Text,
+    pub about: Text,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub full_size: Option<String>,
+    /// In decimal, because a JavaScript number cannot hold every seed.
+    pub seed: String,
+    pub knobs: Vec<KnobInfo>,
+    pub view: Tab,
+    pub cells: CellText,
+    details: Vec<Detail>,
+    /// 0 unless the run is scripted.
+    pub step_count: usize,
+    /// False once the journal has anything but knobs.
+    pub scripted: bool,
+    /// The file's `[opening]`, if it has a time or asks for facts.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub opening: Option<OpeningInfo>,
+    /// It opens in the playground.
+    is_exercise: bool,
+    pub has_output: bool,
+    pub has_chart: bool,
+    pub run_modes: Vec<String>,
+    pub clients: Vec<ClientInfo>,
+    pub topics: Vec<TopicInfo>,
+    /// Of the first broker.
+    pub broker_config: Vec<(String, String)>,
+    /// The console commands that the file suggests.
+    pub commands: Vec<String>,
+    /// Each as `file:line:column: message`.
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
+    pub warnings: Vec<String>,
+    #[serde(rename = "warnings")]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    warning_messages: Vec<Message>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct KnobInfo {
+    pub name: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub label: Option<Text>,
+    pub values: Vec<KnobValueInfo>,
+    pub default: String,
+    /// The value that the last step offers.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    suggested: Option<String>,
+    pub value: String,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct KnobValueInfo {
+    pub value: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub label: Option<Text>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct OpeningInfo {
+    pub us: u64,
+    pub question: Text,
+    #[cfg_attr(target_arch = "wasm32", tsify(type = "{ label: Text; fact: string }[]"))]
+    pub asks: Vec<Ask>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ClientInfo {
+    pub name: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub label: Option<Text>,
+    pub kind: ClientRole,
+    pub drawn: bool,
+    pub has_program: bool,
+    /// Whether that program is Java.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    is_java: bool,
+    /// With the reader's changes, but without those of `restart` statements.
+    pub config: Vec<(String, String)>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct TopicInfo {
+    pub name: String,
+    pub config: Vec<(String, String)>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct CodeView {
+    pub client: String,
+    /// In the experiment grammar, indented. Empty for a client without a program.
+    pub program: Vec<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub java: Option<JavaView>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct JavaView {
+    pub lines: Vec<String>,
+    /// For each line of the program, an index into `lines`.
+    pub line_of: Vec<usize>,
+    pub class_name: String,
+    /// A program that compiles.
+    pub complete: String,
+}
+
+fn pairs(config: &BTreeMap<String, String>) -> Vec<(String, String)> {
+    config.clone().into_iter().collect()
+}
+
+impl Session {
+    /// Available before the run is ready.
+    pub fn lesson(&self) -> LessonInfo {
+        let (lesson, journal, experiment) = (&self.lesson, self.journal(), self.replay.experiment());
+        let (presentation, opening) = (&self.variant().presentation, &experiment.opening);
+        let knobs = lesson.knobs.iter().map(|knob| KnobInfo {
+            name: knob.name.clone(),
+            label: knob.label.clone(),
+            values: knob
+                .values
+                .iter()
+                .map(|of| KnobValueInfo { value: of.value.clone(), label: of.label.clone() })
+                .collect(),
+            default: knob.default.clone(),
+            suggested: knob.suggested.clone(),
+            value: journal.knobs.get(&knob.name).unwrap_or(&knob.default).clone(),
+        });
+        let clients = experiment.clients.iter().filter(|client| client.name != ADMIN);
+        let topics = experiment.topics.iter();
+        LessonInfo {
+            name: lesson.name.clone(),
+            experiment: experiment.name.clone(),
+            title: lesson.title.clone(),
+            about: lesson.about.clone(),
+            full_size: lesson.full_size.clone(),
+            seed: self.seed.unwrap_or(experiment.seed).to_string(),
+            knobs: knobs.collect(),
+            view: presentation.view,
+            cells: presentation.cells,
+            details: presentation.details.0.clone(),
+            step_count: if journal.is_scripted() { presentation.steps.len() } else { 0 },
+            scripted: journal.is_scripted(),
+            opening: (opening.at.0 > 0 || !opening.asks.is_empty()).then(|| OpeningInfo {
+                us: opening.at.0,
+                question: opening.question.clone(),
+                asks: opening.asks.clone(),
+            }),
+            is_exercise: presentation.exercise.is_some(),
+            has_output: experiment.has_java() || experiment.programs.iter().any(prints),
+            has_chart: !presentation.bars.is_empty(),
+            run_modes: experiment.places.iter().map(|mode| mode.name().to_owned()).collect(),
+            clients: clients.map(|client| self.client_info(client)).collect(),
+            topics: topics.map(|topic| TopicInfo { name: topic.name.clone(), config: pairs(&topic.config) }).collect(),
+            broker_config: config(experiment, &Target::Brokers).map(pairs).unwrap_or_default(),
+            commands: presentation.console.commands.clone(),
+            warning_messages: lesson.warning_messages(),
+            warnings: lesson.warnings.iter().map(ToString::to_string).collect(),
+        }
+    }
+
+    fn is_drawn(&self, client: &Client) -> bool {
+        let is_live = self.run().is_ok_and(Run::is_live);
+        self.variant().presentation.clients.contains(&client.name) || is_live && client.kind != ClientKind::Admin
+    }
+
+    fn client_info(&self, client: &Client) -> ClientInfo {
+        let mut config = self.replay.experiment().declared_config(client);
+        for placement in &self.journal().timed {
+            if let Placement::Named(Entry { action: UserAction::Reconfigure { client: name, key, value }, .. }) =
+                placement
+                && *name == client.name
+            {
+                config.insert(key.clone(), value.clone());
+            }
+        }
+        ClientInfo {
+            name: client.name.clone(),
+            label: self.variant().presentation.label(&client.name).cloned(),
+            kind: client.kind.into(),
+            drawn: self.is_drawn(client),
+            has_program: self.replay.experiment().program_of(&client.name).is_some(),
+            is_java: self.replay.experiment().java_program(&client.name).is_some(),
+            config: pairs(&config),
+        }
+    }
+
+    /// A client's program, with the settings that apply from the start. Available before the run is ready.
+    pub fn code(&self, client: &str) -> Result<CodeView, SessionError> {
+        let experiment = self.replay.experiment();
+        experiment.client(client).ok_or_else(|| SessionError::UnknownClient(client.to_owned()))?;
+        Ok(CodeView {
+            client: client.to_owned(),
+            program: experiment.program_of(client).map(|program| program.lines.clone()).unwrap_or_default(),
+            java: experiment.java(client).map(|java| JavaView {
+                lines: java.lines,
+                line_of: java.line_of,
+                class_name: java.class_name,
+                complete: java.complete,
+            }),
+        })
+    }
+}
+
+/// Whether a program, a callback or an interceptor has a `print` statement.
+fn prints(program: &Program) -> bool {
+    let mut callbacks = program.steps.iter().flat_map(|step| &step.callbacks);
+    let mut hooks = program.interceptors.iter().flat_map(|interceptor| &interceptor.hooks);
+    program.steps.iter().any(|step| matches!(step.what, StatementKind::Print(_) | StatementKind::PrintConfig { .. }))
+        || callbacks.any(|callback| matches!(callback.action, Action::Print(_)))
+        || hooks.any(|hook| matches!(hook.does, Does::Print(_)))
+}

@@ -1,0 +1,125 @@
+//! Share links of release 0.1.0, which name frames and positions by that release's event ordinals.
+//!
+//! One table per experiment, generated from the release, translates them (`www/public/links-v1`). Its first line is
+//! `HASH SEED ORDINAL`. One line per event follows, from that ordinal on: the microseconds since the previous event,
+//! then `EFFECT:NAME` for each frame that the event sent.
+//!
+//! The engine numbers the events of an unchanged experiment as the release did, so ordinals apply directly. To verify
+//! that, the experiment is run with the table's seed. If the run no longer matches the table, only a first action with
+//! that seed can be translated: the others count events in a run that no table lists.
+
+use super::client_setting;
+use crate::experiment::Experiment;
+use crate::history::action::{Entry, FrameFaultKind, JOURNAL_MAX, TimePosition};
+use crate::history::run::{Intervention, Placement, Run, WarmUp};
+use crate::sim::{TraceHash, WriteId};
+
+/// The release's run of an experiment, without any action of a reader.
+struct Table {
+    hash: String,
+    seed: u64,
+    first_ordinal: u64,
+    /// Of each event from `first_ordinal` on, in microseconds since t = 0.
+    instants: Vec<i64>,
+    frames: Vec<(WriteId, String)>,
+}
+
+impl Table {
+    fn parse(text: &str) -> Option<Table> {
+        let mut lines = text.lines();
+        let mut header = lines.next()?.split(' ');
+        let (hash, seed, first_ordinal) = (header.next()?, header.next()?.parse().ok()?, header.next()?.parse().ok()?);
+        let mut table = Table { hash: hash.to_owned(), seed, first_ordinal, instants: Vec::new(), frames: Vec::new() };
+        let mut us = 0_i64;
+        for (ordinal, line) in (first_ordinal..u64::MAX).zip(lines) {
+            let mut words = line.split(' ');
+            us = us.checked_add(words.next()?.parse().ok()?)?;
+            table.instants.push(us);
+            for word in words {
+                let (effect, name) = word.split_once(':')?;
+                table.frames.push((WriteId { ordinal, effect: effect.parse().ok()? }, name.to_owned()));
+            }
+        }
+        Some(table)
+    }
+
+    /// The position after `ordinal` events.
+    fn position(&self, ordinal: u64) -> Option<TimePosition> {
+        let happened = self.instants.get(..usize::try_from(ordinal.checked_sub(self.first_ordinal)?).ok()?)?;
+        let us = *happened.last()?;
+        Some(TimePosition { us, events: happened.iter().rev().take_while(|at| **at == us).count() })
+    }
+
+    /// Whether the run sends every frame in the event with the same ordinal.
+    fn matches(&self, run: &Run) -> bool {
+        self.frames.iter().all(|(write, name)| run.frame_name(*write).as_ref() == Some(name))
+    }
+
+    fn translate(&self, placement: &Placement) -> Option<Placement> {
+        let Placement::AtOrdinal(ordinal, intervention) = placement else { return None };
+        let action =
+            intervention.user_action(|write| Some(self.frames.iter().find(|(of, _)| *of == write)?.1.clone()))?;
+        Some(Placement::Named(Entry { position: self.position(*ordinal)?, action }))
+    }
+}
+
+/// Parses `set.ORDINAL.CLIENT.KEY=VALUE` or `FAULT.SPAN_US.ORDINAL.WRITE_ORDINAL.WRITE_EFFECT`.
+fn parse_action(text: &str, experiment: &Experiment) -> Option<Placement> {
+    let (kind, rest) = text.split_once('.')?;
+    if kind == "set" {
+        let (ordinal, setting) = rest.split_once('.')?;
+        let setting = client_setting(setting, experiment)?;
+        return Some(Placement::AtOrdinal(ordinal.parse().ok()?, Intervention::Reconfigure(setting)));
+    }
+    let numbers: Vec<u64> = rest.split('.').map(|number| number.parse().ok()).collect::<Option<_>>()?;
+    let [span_us, ordinal, write, effect] = numbers[..] else { return None };
+    let write = WriteId { ordinal: write, effect: effect.try_into().ok()? };
+    Some(Placement::AtOrdinal(ordinal, Intervention::FrameFault(write, FrameFaultKind::named(kind)?.action(span_us)?)))
+}
+
+/// Turns a version 1 link into placements, one event of the verifying run at a time.
+pub(crate) struct Translation {
+    /// The link's actions by ordinal.
+    placements: Vec<Placement>,
+    /// The link's.
+    seed: u64,
+    /// `None` if there is nothing to verify.
+    verification: Option<(Table, WarmUp)>,
+    run: Option<Run>,
+}
+
+impl Translation {
+    /// `hash` and `seed` are the link's. The hash must be the table's, or that of the experiment as it is today.
+    pub fn new(table: &str, hash: &str, actions: &[String], experiment: &Experiment, seed: u64) -> Translation {
+        let table = Table::parse(table).filter(|table| table.hash == hash);
+        let verification = table.and_then(|table| {
+            let warm_up = WarmUp::new(experiment.clone().into(), Some(table.seed)).ok()?;
+            Some((table, warm_up))
+        });
+        let mut todays_hash = TraceHash::default();
+        todays_hash.bytes(&experiment.to_bytes());
+        let is_known = verification.is_some() || u64::from_str_radix(hash, 16) == Ok(todays_hash.value());
+        let actions = actions.iter().take(if is_known { JOURNAL_MAX } else { 0 });
+        let placements = actions.map_while(|text| parse_action(text, experiment)).collect();
+        Translation { placements, seed, verification, run: None }
+    }
+
+    /// Returns the placements of the link's first actions once they are known, and must not be called again.
+    pub fn advance(&mut self) -> Option<Vec<Placement>> {
+        let Some((table, warm_up)) = &mut self.verification else { return Some(std::mem::take(&mut self.placements)) };
+        let Some(run) = &mut self.run else {
+            let Ok(run) = warm_up.advance() else { return Some(Vec::new()) };
+            self.run = run;
+            return None;
+        };
+        let last_frame = table.frames.last().map_or(0, |(write, _)| write.ordinal);
+        if run.story().next_ordinal() <= last_frame && run.advance() {
+            return None;
+        }
+        if table.matches(run) {
+            return Some(std::mem::take(&mut self.placements));
+        }
+        let first = self.placements.first().filter(|_| self.seed == table.seed);
+        Some(first.and_then(|first| table.translate(first)).into_iter().collect())
+    }
+}

@@ -1,0 +1,318 @@
+//! A lesson as the page runs it: a journal of the reader's actions, and one live run.
+//!
+//! Simulation happens only in [`Session::work`], which the caller can interrupt after any event. Only the current branch
+//! has a run. The others are a journal and an outcome, and are replayed when the reader returns to one.
+
+mod application;
+mod branches;
+mod challenge;
+mod checks;
+mod controls;
+mod error;
+mod exercise;
+mod export;
+mod files;
+mod java;
+mod journal;
+mod lesson_info;
+pub(crate) mod link;
+mod recorded;
+mod replay;
+mod series;
+mod setting_keys;
+mod sharing;
+mod storyboard;
+mod timeline;
+
+pub use branches::BranchInfo;
+pub use challenge::{ChallengeState, ChallengeView};
+pub(crate) use checks::ViolationEvent;
+pub use checks::{Checks, FactUnit, FactValue, FactView, Violation};
+pub use controls::{ClientControls, Controls, JournalEntry, NodeControls};
+pub use error::SessionError;
+#[doc(hidden)]
+pub use exercise::ExerciseView;
+pub use java::{FoundStop, JavaProcess, JavaState, PrintedLine, StopQuery};
+pub use lesson_info::{ClientInfo, CodeView, JavaView, KnobInfo, KnobValueInfo, LessonInfo, OpeningInfo, TopicInfo};
+pub use recorded::RecordingInfo;
+pub use series::{GroupLag, Series};
+pub use setting_keys::{SettingKey, SettingKind, setting_keys};
+pub use storyboard::Shot;
+pub use timeline::{LaneInfo, LaneKind, OutageInfo, TimelineInfo};
+
+use serde::Serialize;
+
+use self::branches::Branch;
+use self::journal::Journal;
+use self::link::Translation;
+use self::replay::Replay;
+use crate::experiment::{Lesson, Variant};
+use crate::history::run::Run;
+use crate::history::story::{StepKind, Story};
+use crate::lab::Lab;
+use crate::message::{Localized, Message};
+use crate::ordered::BTreeMap;
+use crate::script::expression::{Expr, Value};
+use crate::sim::Event;
+use crate::view::inspect::{self, Inspected};
+use crate::view::scene::{Scene, SceneOptions};
+use crate::view::scope::Scope;
+use crate::view::sequence::{SequenceView, sequence};
+
+pub struct Session {
+    lesson: Lesson,
+    /// Replaces the experiment's own.
+    seed: Option<u64>,
+    /// Oldest first. The first has the initial knobs and no settings.
+    branches: Vec<Branch>,
+    /// Index into `branches`.
+    current: usize,
+    /// The id of the branch that was current before the last action.
+    previous: Option<u32>,
+    next_id: u32,
+    /// Of the current branch.
+    replay: Replay,
+    /// A version 1 link that is being opened.
+    translation: Option<Translation>,
+    /// The link's actions, from the first that is not known to apply.
+    unapplied: Vec<String>,
+    /// Why the first of them does not, and the English text of that.
+    link_error: Option<(Message, String)>,
+    /// Whether every run of the session is live.
+    is_live: bool,
+    /// Set if it replays a host.
+    recorded: Option<recorded::Recorded>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Progress {
+    /// Whether the run can be read, up to `computed_us`.
+    pub ready: bool,
+    /// Whether the run has been computed to its end. For a live run: to its horizon, or until it `stopped`.
+    pub done: bool,
+    pub computed_us: i64,
+    /// Once ready: the actions of the opened link that could not be applied.
+    pub unapplied: Vec<String>,
+    /// Why a live run cannot continue: it needs too much memory. An action lets it try again.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
+    pub stopped: Option<String>,
+    #[serde(rename = "stopped", skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    stop_message: Option<Message>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Position {
+    /// Microseconds since t = 0.
+    pub us: i64,
+    /// The last event that has happened.
+    pub event: u64,
+    pub at_end: bool,
+}
+
+impl Session {
+    /// Nothing is simulated yet. `seed` replaces the experiment's own, and a knob that is not named has its default.
+    pub(crate) fn create(
+        lesson: Lesson,
+        seed: Option<u64>,
+        knobs: &BTreeMap<String, String>,
+    ) -> Result<Session, Localized<SessionError>> {
+        let journal = Journal::new(&lesson, knobs)?;
+        Ok(Session {
+            replay: Replay::new(&lesson, &journal, seed)?,
+            branches: vec![Branch { id: 0, journal, outcome: None }],
+            lesson,
+            seed,
+            current: 0,
+            previous: None,
+            next_id: 1,
+            translation: None,
+            unapplied: Vec::new(),
+            link_error: None,
+            is_live: false,
+            recorded: None,
+        })
+    }
+
+    /// Warms up, replays the journal and computes ahead. Before each event it stops if `should_pause` returns true.
+    ///
+    /// If an action keeps the cluster from starting, this returns the error and goes back to the previous branch.
+    pub(crate) fn simulate(
+        &mut self,
+        should_pause: &mut dyn FnMut() -> bool,
+    ) -> Result<Progress, Localized<SessionError>> {
+        while !self.is_done() && !should_pause() {
+            if let Err(error) = self.advance() {
+                if self.recorded.is_none() {
+                    self.abandon_branch()?;
+                }
+                return Err(error);
+            }
+        }
+        self.check_replay()?;
+        if let Some(run) = self.replay.run_mut() {
+            run.builder.extend_frames_in_flight();
+        }
+        let run = self.run().ok();
+        let limit = run.and_then(Run::limit);
+        Ok(Progress {
+            ready: run.is_some(),
+            done: self.is_done(),
+            computed_us: run.map_or(0, Run::end),
+            stopped: limit.map(Message::to_string),
+            stop_message: limit.cloned(),
+            unapplied: run.map_or_else(Vec::new, |_| self.unapplied.clone()),
+        })
+    }
+
+    /// Makes the session live: its runs never end, and [`Session::work`] computes up to `us` and no further. An action,
+    /// an undo, a link or a branch switch moves that horizon back to the last action.
+    pub fn run_until(&mut self, us: i64) {
+        self.is_live = true;
+        let us = self.reach_recorded(us).unwrap_or(us);
+        self.replay.run_until(us);
+    }
+
+    fn is_done(&self) -> bool {
+        let awaits_journal = self.recorded.as_ref().is_some_and(|recorded| !recorded.has_status);
+        awaits_journal || self.translation.is_none() && self.replay.is_done()
+    }
+
+    fn advance(&mut self) -> Result<(), Localized<SessionError>> {
+        if let Some(translation) = &mut self.translation {
+            let Some(placements) = translation.advance() else { return Ok(()) };
+            let texts = std::mem::take(&mut self.unapplied);
+            self.show(Journal { timed: placements, ..self.branches[0].journal.clone() })?;
+            self.unapplied = texts;
+            return Ok(());
+        }
+        if self.is_live {
+            self.replay.make_live();
+        }
+        let was_ready = self.replay.run().is_some();
+        self.replay.advance()?;
+        if !was_ready && let Some(run) = self.replay.run() {
+            self.settle_journal(run.entries())?;
+        }
+        let branch = &mut self.branches[self.current];
+        if branch.outcome.is_none() {
+            branch.outcome = self.replay.outcome(&branch.journal.variant(&self.lesson).presentation);
+        }
+        Ok(())
+    }
+
+    fn journal(&self) -> &Journal {
+        &self.branches[self.current].journal
+    }
+
+    fn variant(&self) -> &Variant {
+        self.journal().variant(&self.lesson)
+    }
+
+    pub(crate) fn run(&self) -> Result<&Run, SessionError> {
+        self.replay.run().filter(|_| self.translation.is_none()).ok_or(SessionError::NotReady)
+    }
+
+    fn run_mut(&mut self) -> Result<&mut Run, SessionError> {
+        self.replay.run_mut().filter(|_| self.translation.is_none()).ok_or(SessionError::NotReady)
+    }
+
+    pub fn position(&self) -> Result<Position, SessionError> {
+        let run = self.run()?;
+        Ok(Position { us: run.at(), event: run.ordinal().saturating_sub(1), at_end: run.at_end() })
+    }
+
+    /// Moves to just after the last event at or before `us`. Like every seek, it stops at what has been computed,
+    /// and at [`TimelineInfo::rewind_from_us`].
+    pub fn seek(&mut self, us: i64) -> Result<(), SessionError> {
+        Ok(self.run_mut()?.seek(us)?)
+    }
+
+    /// Moves to just after an event.
+    pub fn seek_event(&mut self, event: u64) -> Result<(), SessionError> {
+        Ok(self.run_mut()?.seek_event(event)?)
+    }
+
+    /// Moves to a narration step, or to the last one that has been reached.
+    pub fn seek_step(&mut self, step: usize) -> Result<(), SessionError> {
+        let steps = self.replay.steps();
+        let event = steps.get(step).or(steps.last()).map_or(0, |step| step.event);
+        self.seek_event(event)
+    }
+
+    /// Moves to the next or previous stop, if there is one. With `fold`, background traffic has no stops.
+    pub fn step(&mut self, kind: StepKind, forward: bool, fold: bool) -> Result<(), SessionError> {
+        Ok(self.run_mut()?.step(kind, forward, fold)?)
+    }
+
+    /// The cluster view at the position.
+    pub fn scene(&self, options: &SceneOptions) -> Result<Scene, SessionError> {
+        Ok(self.run()?.snapshot().scene(&self.variant().presentation, options))
+    }
+
+    /// The scenes that lead to a narration step that has been reached, from the step before. It moves to the step.
+    #[doc(hidden)]
+    pub fn shots(&mut self, step: usize) -> Result<Vec<Shot>, SessionError> {
+        let steps = self.replay.steps();
+        let previous = step.checked_sub(1).and_then(|previous| steps.get(previous)).cloned();
+        let step = steps.get(step).cloned().ok_or(SessionError::NotReady)?;
+        let presentation = self.variant().presentation.clone();
+        Ok(storyboard::shots(self.run_mut()?, &presentation, previous.as_ref(), &step)?)
+    }
+
+    /// The sequence view, up to the position.
+    pub(crate) fn sequence_in(
+        &self,
+        scope: Option<&Scope>,
+        from_us: i64,
+        fold: bool,
+    ) -> Result<SequenceView, SessionError> {
+        Ok(sequence(self.run()?, self.replay.steps(), scope, from_us, fold))
+    }
+
+    /// The distinct instants at which something is drawn, ascending.
+    pub fn beats(&self, fold: bool) -> Result<Vec<i64>, SessionError> {
+        Ok(self.run()?.story().beats(fold))
+    }
+
+    /// The bytes of a frame of the sequence view, with their fields.
+    pub fn frame(&self, id: usize) -> Result<Inspected, SessionError> {
+        inspect::frame_of(self.run()?, id).ok_or(SessionError::NoBytes)
+    }
+
+    /// The trace hash of the events up to the position.
+    pub fn hash(&self) -> Result<u64, SessionError> {
+        Ok(self.run()?.lab().world().trace_hash().value())
+    }
+}
+
+/// For tests.
+#[doc(hidden)]
+impl Session {
+    /// The rows of all computed events.
+    pub fn story(&self) -> Result<&Story, SessionError> {
+        Ok(self.run()?.story())
+    }
+
+    /// The state at the position.
+    pub fn lab(&self) -> Result<&Lab, SessionError> {
+        Ok(self.run()?.lab())
+    }
+
+    /// `None` if it has not been computed, or has been discarded.
+    pub fn event(&self, ordinal: u64) -> Option<&Event> {
+        self.run().ok()?.event(ordinal)
+    }
+
+    /// The value of a narration expression at the position.
+    pub fn evaluate(&self, expression: &Expr) -> Result<Option<Value>, SessionError> {
+        Ok(self.run()?.snapshot().evaluate(expression))
+    }
+}

@@ -1,0 +1,199 @@
+//! A session that replays a host's journal, as it arrives or from a report. Its past can be viewed but not changed,
+//! because the real clients will not run again.
+
+use bytes::Bytes;
+use serde::Serialize;
+
+use super::replay::Replay;
+use super::{Session, SessionError};
+use crate::embedded::{Setup, Status, VERSION};
+use crate::experiment::{Control, ControlError, Lesson, Presentation, Variant};
+use crate::findings::Finding;
+use crate::gateway::{Entry, EntryKind, HostInput, SharedJournal};
+use crate::history::unplayable::RunError;
+use crate::intercept::FaultStatus;
+use crate::message::{Argument, Localized, Message, message};
+use crate::node::Instant;
+use crate::ordered::BTreeMap;
+use crate::wire::frame::FrameSplitter;
+
+/// What has been received, whatever the position.
+#[derive(Debug, Clone, Default, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct RecordingInfo {
+    pub bytes: usize,
+    pub end_us: i64,
+    /// Where the host serves the brokers.
+    pub addresses: Vec<String>,
+    /// Why the host records no more.
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
+    pub stopped: Option<String>,
+    #[serde(rename = "stopped", skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
+    stop_message: Option<Message>,
+    pub faults: Vec<FaultStatus>,
+    pub findings: Vec<Finding>,
+    /// Oldest first.
+    fault_actions: Vec<FaultAction>,
+}
+
+/// The injection or cancellation of a request fault.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct FaultAction {
+    us: i64,
+    text: String,
+    is_cancellation: bool,
+}
+
+pub(super) struct Recorded {
+    setup: Setup,
+    journal: SharedJournal,
+    header_bytes: usize,
+    received: FrameSplitter,
+    pub info: RecordingInfo,
+    pub controls: Vec<(Instant, Control)>,
+    /// The host writes the first status after its warm-up.
+    pub has_status: bool,
+}
+
+fn error(message: Message) -> SessionError {
+    ControlError::from(message).into()
+}
+
+impl Recorded {
+    pub fn replay(&self) -> Result<Replay, RunError> {
+        let lab = self.setup.lab().map_err(RunError::Config)?;
+        Ok(Replay::of_host(lab.hosted(Some((self.journal.clone(), self.header_bytes)))))
+    }
+
+    fn read_entries(&mut self) -> Option<()> {
+        while let Some(bytes) = self.received.next_frame().ok()? {
+            let Entry { at, kind, .. } = postcard::from_bytes(&bytes).ok()?;
+            match kind {
+                EntryKind::Status { status, .. } => self.update(postcard::from_bytes(&status).ok()?),
+                EntryKind::Input(HostInput::Control(json)) => {
+                    self.controls.push((at, serde_json::from_str(&json).ok()?))
+                }
+                EntryKind::Input(HostInput::Advertise(addresses)) => {
+                    self.info.addresses = addresses.values().map(ToString::to_string).collect();
+                }
+                EntryKind::Input(_) => {}
+            }
+            self.journal.lock().append(&bytes);
+        }
+        Some(())
+    }
+
+    fn update(&mut self, Status { end_us, faults, findings, finding_count, stopped }: Status) {
+        let info = &mut self.info;
+        (info.end_us, self.has_status) = (end_us, true);
+        info.stop_message = stopped.map(|limit| limit.to_message());
+        info.stopped = info.stop_message.as_ref().map(Message::to_string);
+        if let Some(faults) = faults {
+            for fault in &faults {
+                let known = info.faults.iter().find(|known| known.id == fault.id);
+                // A fault that is used up ends with a hit.
+                let is_cancellation =
+                    known.is_some_and(|known| known.active && !fault.active && known.hits == fault.hits);
+                if known.is_none() || is_cancellation {
+                    info.fault_actions.push(FaultAction { us: end_us, text: fault.text.clone(), is_cancellation });
+                }
+            }
+            info.faults = faults;
+        }
+        info.findings.truncate(finding_count);
+        for (index, finding) in findings {
+            match info.findings.get_mut(index) {
+                Some(known) => *known = finding,
+                None => info.findings.push(finding),
+            }
+        }
+    }
+}
+
+impl Session {
+    /// `bytes` are the start of a journal, at least its header.
+    pub(crate) fn open_recording(bytes: &[u8]) -> Result<Session, Localized<SessionError>> {
+        let mut received = FrameSplitter::new(i32::MAX);
+        received.push(Bytes::copy_from_slice(bytes));
+        let header = received.next_frame().ok().flatten().unwrap_or_default();
+        let Ok((VERSION, setup)) = postcard::from_bytes::<(&str, Setup)>(&header) else {
+            return Err(other_build().into());
+        };
+        let mut session = Session::create(lesson(&setup)?, None, &BTreeMap::new())?;
+        let journal = SharedJournal::default();
+        journal.lock().append(&header);
+        let (header_bytes, info) = (journal.lock().len(), RecordingInfo { bytes: bytes.len(), ..Default::default() });
+        let recorded =
+            Recorded { setup, journal, header_bytes, received, info, controls: Vec::new(), has_status: false };
+        (session.replay, session.is_live) = (recorded.replay()?, true);
+        session.recorded = Some(recorded);
+        session.append_recording(&[])?;
+        Ok(session)
+    }
+
+    /// Adds the next bytes of the journal. Nothing is simulated yet.
+    pub fn append_recording(&mut self, bytes: &[u8]) -> Result<(), SessionError> {
+        let recorded = self.recorded.as_mut().ok_or_else(no_recording)?;
+        recorded.info.bytes += bytes.len();
+        recorded.received.push(Bytes::copy_from_slice(bytes));
+        recorded.read_entries().ok_or_else(other_build)
+    }
+
+    pub fn recording(&self) -> Result<&RecordingInfo, SessionError> {
+        Ok(&self.recorded.as_ref().ok_or_else(no_recording)?.info)
+    }
+
+    /// Some of the journal's bytes, from this one. Empty at the end.
+    pub fn recording_bytes(&self, from: usize) -> Result<Bytes, SessionError> {
+        Ok(self.recorded.as_ref().ok_or_else(no_recording)?.journal.lock().read(from))
+    }
+
+    /// How far to compute to reach `us`. If the run has discarded that instant, the replay starts again.
+    pub(super) fn reach_recorded(&mut self, us: i64) -> Option<i64> {
+        let recorded = self.recorded.as_ref()?;
+        if self.replay.run().is_some_and(|run| us.max(0) < run.start()) {
+            self.replay = recorded.replay().ok()?;
+        }
+        Some(us.min(recorded.info.end_us))
+    }
+
+    pub(super) fn check_replay(&self) -> Result<(), SessionError> {
+        if self.run().is_ok_and(|run| run.frontier().has_diverged()) { Err(other_build()) } else { Ok(()) }
+    }
+
+    pub(super) fn check_not_recorded(&self) -> Result<(), SessionError> {
+        self.recorded.as_ref().map_or(Ok(()), |_| Err(error(message!("session-recording-read-only"))))
+    }
+}
+
+fn no_recording() -> SessionError {
+    error(message!("session-no-recording"))
+}
+
+fn other_build() -> SessionError {
+    error(message!("session-recording-damaged"))
+}
+
+fn lesson(setup: &Setup) -> Result<Lesson, RunError> {
+    let experiment = setup.experiment().map_err(RunError::Config)?;
+    Ok(Lesson {
+        name: experiment.name.clone(),
+        title: experiment.title.clone(),
+        about: experiment.about.clone(),
+        full_size: None,
+        knobs: Vec::new(),
+        warnings: Vec::new(),
+        chinese_warnings: Vec::new(),
+        variants: vec![Variant {
+            choices: BTreeMap::new(),
+            experiment,
+            unjudged: Vec::new(),
+            presentation: Presentation::default(),
+        }],
+    })
+}

@@ -1,0 +1,213 @@
+//! Turns a journal into a live run, one event at a time: the warm-up, the journal's actions, then the rest of the run.
+
+use std::sync::Arc;
+
+use super::journal::Journal;
+use crate::experiment::{Experiment, Lesson, Presentation};
+use crate::history::action::{Entry, TimePosition, UserAction};
+use crate::history::run::{Intervention, Placement, Run, WarmUp};
+use crate::history::unplayable::RunError;
+use crate::lab::Lab;
+use crate::message::Message;
+use crate::view::narration::{Narrator, StepView};
+use crate::view::scene::Outcome;
+
+/// The longest run that a version 1 link can refer to.
+const VERSION_1_RUN_US_MAX: i64 = 600_000_000;
+
+pub(super) struct Replay {
+    /// With the journal's settings.
+    experiment: Arc<Experiment>,
+    stage: Stage,
+    /// The actions still to take, the next one last.
+    remaining: Vec<Placement>,
+    /// Whether every action has been taken and the position is set.
+    is_ready: bool,
+    /// Only for a scripted run.
+    narrator: Option<Narrator>,
+    /// How far to compute after the last action, if the run is live.
+    horizon_us: Option<i64>,
+}
+
+enum Stage {
+    WarmingUp(Box<WarmUp>),
+    Running(Box<Run>),
+}
+
+/// Whether an action can be taken only in a live run.
+fn needs_live_run(placement: &Placement) -> bool {
+    matches!(placement, Placement::Named(Entry { action: UserAction::Control(_), .. }))
+}
+
+impl Replay {
+    pub fn new(lesson: &Lesson, journal: &Journal, seed: Option<u64>) -> Result<Replay, RunError> {
+        let mut experiment = journal.experiment(lesson).map_err(RunError::Config)?;
+        let presentation = &journal.variant(lesson).presentation;
+        // The story covers only topics in focus. An empty list means all.
+        if !experiment.focus.topics.is_empty() {
+            let of_steps = presentation.steps.iter().flat_map(|step| &step.topics);
+            experiment.focus.topics.extend(presentation.topics.iter().chain(of_steps).cloned());
+        }
+        let experiment = Arc::new(experiment);
+        let warm_up = WarmUp::new(experiment.clone(), seed)?.with_console_files(&presentation.console.files);
+        Ok(Replay {
+            stage: Stage::WarmingUp(Box::new(warm_up)),
+            experiment,
+            remaining: journal.timed.iter().rev().cloned().collect(),
+            is_ready: false,
+            narrator: journal.is_scripted().then(|| Narrator::new(presentation)),
+            horizon_us: journal.timed.iter().any(needs_live_run).then_some(0),
+        })
+    }
+
+    /// The lab takes its inputs from a host's journal.
+    pub fn of_host(lab: Lab) -> Replay {
+        Replay {
+            experiment: lab.experiment().clone(),
+            stage: Stage::WarmingUp(Box::new(WarmUp::of(lab))),
+            remaining: Vec::new(),
+            is_ready: false,
+            narrator: None,
+            horizon_us: Some(0),
+        }
+    }
+
+    /// Once the run is ready, with what the reader has added up to the position.
+    pub fn experiment(&self) -> &Experiment {
+        self.run().filter(|run| run.is_live()).map_or(&self.experiment, |run| run.lab().experiment())
+    }
+
+    /// Makes the run live, if it is not yet. It is computed up to its last action.
+    pub fn make_live(&mut self) {
+        if self.horizon_us.is_none() {
+            self.run_until(0);
+        }
+    }
+
+    /// Makes the run live. It is computed up to its last action or up to `us`, whichever is later.
+    pub fn run_until(&mut self, us: i64) {
+        self.horizon_us = Some(us);
+        self.update_horizon();
+    }
+
+    /// A live run stops at each action's position, so that it never has to go back.
+    fn update_horizon(&mut self) {
+        let (Stage::Running(run), Some(us)) = (&mut self.stage, self.horizon_us) else { return };
+        run.set_horizon(match self.remaining.last() {
+            Some(Placement::Named(entry)) => entry.position,
+            Some(Placement::AtOrdinal(..)) => TimePosition { us: VERSION_1_RUN_US_MAX, events: usize::MAX },
+            None => TimePosition { us, events: usize::MAX },
+        });
+    }
+
+    /// Computes one event, or takes one action.
+    pub fn advance(&mut self) -> Result<(), RunError> {
+        let run = match &mut self.stage {
+            Stage::Running(run) => run,
+            Stage::WarmingUp(warm_up) => {
+                if let Some(run) = warm_up.advance()? {
+                    self.stage = Stage::Running(Box::new(run));
+                    self.update_horizon();
+                }
+                return Ok(());
+            }
+        };
+        let is_due = |next: &mut Placement| match next {
+            Placement::Named(_) if run.is_live() => run.is_computed(),
+            _ => run.has_reached(next),
+        };
+        if let Some(next) = self.remaining.pop_if(is_due) {
+            let is_reached =
+                !matches!(&next, Placement::Named(entry) if run.is_live() && run.end() < entry.position.us);
+            match is_reached.then(|| run.locate(&next)).flatten() {
+                Some(intervention) => run.act(intervention),
+                // Later actions depend on this one.
+                None => self.remaining.clear(),
+            }
+            self.is_ready = run.is_live() && self.remaining.is_empty();
+            self.update_horizon();
+            return Ok(());
+        }
+        let has_advanced = run.advance();
+        if !run.is_story_current() {
+            return Ok(());
+        }
+        match &mut self.narrator {
+            Some(narrator) if has_advanced => narrator.observe(&run.frontier_snapshot()),
+            Some(narrator) if run.has_ended() => narrator.finish(&run.frontier_snapshot()),
+            _ => {}
+        }
+        if !self.is_ready && self.remaining.is_empty() && (run.is_live() || !run.awaits_action()) {
+            self.is_ready = true;
+            if let Some(event) = run.action_event() {
+                run.seek_event(event)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Acts at the position of a run that is ready, and returns the actions that it now has. A live run stays ready, with
+    /// its horizon at the position.
+    pub fn act(&mut self, intervention: Intervention) -> Vec<Entry> {
+        if matches!(intervention, Intervention::Control(_)) {
+            self.make_live();
+        }
+        let Stage::Running(run) = &mut self.stage else { return Vec::new() };
+        run.act(intervention);
+        (self.is_ready, self.narrator) = (run.is_live(), None);
+        self.horizon_us = run.is_live().then(|| run.at());
+        run.entries()
+    }
+
+    /// Removes an action of a live run that is ready, with everything after it, and moves to where it was taken. Returns
+    /// the remaining actions, or `None` if the journal has to be replayed instead.
+    pub fn remove_action(&mut self, index: usize) -> Result<Option<Vec<Entry>>, RunError> {
+        let Some(run) = self.run_mut().filter(|run| run.is_live()) else { return Ok(None) };
+        if !run.remove_action(index)? {
+            return Ok(None);
+        }
+        let (us, entries) = (run.at(), run.entries());
+        self.horizon_us = Some(us);
+        Ok(Some(entries))
+    }
+
+    /// `None` until it is ready.
+    pub fn run(&self) -> Option<&Run> {
+        match &self.stage {
+            Stage::Running(run) if self.is_ready => Some(run),
+            _ => None,
+        }
+    }
+
+    pub fn run_mut(&mut self) -> Option<&mut Run> {
+        match &mut self.stage {
+            Stage::Running(run) if self.is_ready => Some(run),
+            _ => None,
+        }
+    }
+
+    pub fn is_done(&self) -> bool {
+        self.run().is_some_and(Run::is_computed)
+    }
+
+    /// The narration steps reached so far.
+    pub fn steps(&self) -> &[StepView] {
+        self.narrator.as_ref().map_or(&[], Narrator::steps)
+    }
+
+    /// The index of the right choice for the narration's question, once it is known.
+    pub fn answer(&self) -> Option<usize> {
+        self.narrator.as_ref()?.answer()
+    }
+
+    /// The mistakes in the narration that this run has shown so far.
+    pub fn problems(&self) -> &[Message] {
+        self.narrator.as_ref().map_or(&[], Narrator::problems)
+    }
+
+    /// At the last narration step, or else at the end. `None` until the run has got there.
+    pub fn outcome(&self, presentation: &Presentation) -> Option<Outcome> {
+        let narrated = self.narrator.as_ref().and_then(|narrator| narrator.outcome().cloned());
+        narrated.or_else(|| Some(self.run().filter(|run| run.has_ended())?.frontier_snapshot().outcome(presentation)))
+    }
+}

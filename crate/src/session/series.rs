@@ -1,0 +1,74 @@
+//! Throughput and consumer lag over time.
+
+use serde::Serialize;
+
+use super::{Session, SessionError};
+use crate::history::run::Sample;
+use crate::ordered::BTreeMap;
+
+const POINTS_MAX: usize = 2_000;
+
+/// A rate is averaged over the time since the previous point, but at least over this long.
+const RATE_SPAN_US_MIN: i64 = 1_000_000;
+
+/// Every list is parallel to `us`.
+#[derive(Debug, Clone, PartialEq, Default, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Series {
+    pub us: Vec<i64>,
+    /// Records per second that leaders append to user topics.
+    pub produced: Vec<f64>,
+    /// Records per second that polls return.
+    pub consumed: Vec<f64>,
+    /// Sorted by group.
+    pub lag: Vec<GroupLag>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct GroupLag {
+    pub group: String,
+    /// In records, as in `kafka-consumer-groups`. 0 where the group has no committed offset.
+    pub values: Vec<i64>,
+}
+
+impl Session {
+    /// `points` evenly spaced values from `from_us` to `to_us`, without those before t = 0 or not computed yet. Values are
+    /// sampled twice a second, and kept for the last hour.
+    pub fn series(&self, from_us: i64, to_us: i64, points: usize) -> Result<Series, SessionError> {
+        let run = self.run()?;
+        let points = points.min(POINTS_MAX) as i64;
+        let step = to_us.saturating_sub(from_us).max(0) / (points - 1).max(1);
+        let instants = (0..points).rev().map(|before_last| to_us.saturating_sub(before_last * step));
+        let mut series = Series::default();
+        let mut lag: BTreeMap<&str, Vec<i64>> = BTreeMap::new();
+        for us in instants.filter(|us| (0..=run.end()).contains(us)) {
+            let (Some(now), Some(before)) = (run.sample(us), run.sample(us - step.max(RATE_SPAN_US_MIN))) else {
+                break;
+            };
+            if now.us > us {
+                continue;
+            }
+            let rate = |count: fn(&Sample) -> u64| {
+                count(now).saturating_sub(count(before)) as f64 * 1e6 / (now.us - before.us).max(1) as f64
+            };
+            for (group, value) in &now.lag {
+                let values = lag.entry(group).or_default();
+                values.resize(series.us.len(), 0);
+                values.push(*value);
+            }
+            series.us.push(us);
+            series.produced.push(rate(|sample| sample.produced));
+            series.consumed.push(rate(|sample| sample.consumed));
+        }
+        for (group, mut values) in lag {
+            values.resize(series.us.len(), 0);
+            series.lag.push(GroupLag { group: group.to_owned(), values });
+        }
+        Ok(series)
+    }
+}

@@ -1,0 +1,147 @@
+//! The events of a step that change the scene, each with the most important thing that happens in it.
+
+use super::StepEvents;
+use super::messages::Arrival;
+use crate::experiment::Detail;
+use crate::history::kinds::MarkKind;
+use crate::history::story::MarkRow;
+use crate::node::Note;
+use crate::ordered::BTreeMap;
+
+/// Ascending by importance.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Importance {
+    /// It explains a later change, or is easy to miss.
+    Detail,
+    /// A record or a group makes progress.
+    Progress,
+    /// A client receives a result, so a round trip is complete.
+    Result,
+    /// Something fails, or a partition's leader or ISR changes.
+    Disruption,
+}
+
+/// Changes of one kind are repeats of each other.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum ChangeKind {
+    Mark(MarkKind),
+    /// A message arrives or is lost.
+    Message {
+        api: &'static str,
+        is_response: bool,
+    },
+    Leadership,
+    /// Retention or compaction.
+    Cleanup,
+    /// A controller starts, wins or learns of an election.
+    Election,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Change {
+    pub event: u64,
+    pub us: i64,
+    pub kind: ChangeKind,
+    pub importance: Importance,
+}
+
+/// In the order of the events.
+pub(super) fn of(events: &StepEvents<'_>, arrivals: &[Arrival]) -> Vec<Change> {
+    let mut changes = BTreeMap::<u64, Change>::new();
+    let mut add = |event: u64, kind, importance| {
+        if changes.get(&event).is_none_or(|known| known.importance < importance) {
+            changes.insert(event, Change { event, us: events.run.at_event(event), kind, importance });
+        }
+    };
+    for mark in events.marks(events.ordinals.clone()) {
+        if let Some(importance) = importance(mark) {
+            add(mark.event, ChangeKind::Mark(mark.what.kind()), importance);
+        }
+    }
+    for Arrival { event, message, importance, sent, .. } in arrivals {
+        // The departure continues the call, so one scene shows the records in flight.
+        if !message.is_response
+            && !message.records.is_empty()
+            && message.acknowledgement.is_none()
+            && events.ordinals.contains(sent)
+        {
+            add(*sent, ChangeKind::Mark(MarkKind::SendCalled), Importance::Progress);
+        }
+        add(*event, ChangeKind::Message { api: message.api, is_response: message.is_response }, *importance);
+    }
+    for decision in events.story.decisions.iter().filter(|decision| events.ordinals.contains(&decision.event)) {
+        if events.story.partitions.get(decision.partition).is_some_and(|shown| events.draws(&shown.topic)) {
+            add(decision.event, ChangeKind::Leadership, Importance::Disruption);
+        }
+    }
+    for event in events.ordinals.clone().filter_map(|ordinal| events.run.event(ordinal)) {
+        let cleans = |note: &Note| match note {
+            Note::SegmentsDeleted { partition, .. } | Note::LogCleaned { partition, .. } => {
+                events.draws(&partition.topic)
+            }
+            _ => false,
+        };
+        if event.notes().any(cleans) {
+            add(event.id.ordinal, ChangeKind::Cleanup, Importance::Result);
+        }
+        let elects = |note: &Note| matches!(note, Note::QuorumLeader { .. });
+        if events.presentation.shows(Detail::Quorum) && event.notes().any(elects) {
+            add(event.id.ordinal, ChangeKind::Election, Importance::Result);
+        }
+    }
+    changes.into_values().collect()
+}
+
+/// `None` if the scene does not show it.
+fn importance(mark: &MarkRow) -> Option<Importance> {
+    use MarkKind as Kind;
+    Some(match mark.what.kind() {
+        Kind::SendCalled => Importance::Progress,
+        // A leader's high watermark moves with a message, and a follower's only repeats it.
+        Kind::HighWatermark => return None,
+        _ if mark.background => return None,
+        Kind::Ok | Kind::Polled | Kind::Processed | Kind::OffsetCommitted | Kind::MemberAssigned => Importance::Result,
+        Kind::Accepted => Importance::Result,
+        Kind::Acquired
+        | Kind::LockRenewed
+        | Kind::StartOffset
+        | Kind::Appended
+        | Kind::CommitMarker
+        | Kind::AbortMarker
+        | Kind::OffsetPending
+        | Kind::OffsetDeleted
+        | Kind::MemberJoined
+        | Kind::MemberLeft
+        | Kind::Started
+        | Kind::Serving
+        | Kind::Closed
+        | Kind::Called => Importance::Progress,
+        Kind::GroupState | Kind::TransactionState | Kind::LogLoaded | Kind::BecameLeader => Importance::Detail,
+        Kind::Failed
+        | Kind::CallFailed
+        | Kind::BatchExpired
+        | Kind::BatchRetried
+        | Kind::DuplicateBatch
+        | Kind::Truncated
+        | Kind::SessionTimedOut
+        | Kind::RebalanceTimedOut
+        | Kind::MemberReplaced
+        | Kind::TransactionTimedOut
+        | Kind::Released
+        | Kind::Rejected
+        | Kind::LockExpired
+        | Kind::ShareSessionClosed
+        | Kind::Archived
+        | Kind::Continued
+        | Kind::LinkMended
+        | Kind::Held => Importance::Disruption,
+        kind if is_fault(kind) => Importance::Disruption,
+        _ => return None,
+    })
+}
+
+/// Whether a process stops serving, or cannot be reached.
+pub(super) fn is_fault(kind: MarkKind) -> bool {
+    use MarkKind::{DiskLost, Dying, Killed, LinkCut, LogDirFailed, PowerCut, ShuttingDown};
+    matches!(kind, Dying | Killed | ShuttingDown | PowerCut | DiskLost | LinkCut | LogDirFailed)
+}

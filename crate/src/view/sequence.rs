@@ -1,0 +1,226 @@
+//! The sequence view: frames and marks up to the position.
+
+use serde::Serialize;
+
+use super::narration::StepView;
+use super::scope::Scope;
+use crate::history::kinds::MarkKind;
+use crate::history::payload::display_text;
+use crate::history::run::Run;
+use crate::history::story::{DELIVERED, FrameKind, FrameRow, FrameSource, IN_FLIGHT, MarkEvent, MarkRow};
+use crate::node::{Command, Input, Note, Observation};
+use crate::sim::{EventKind, WriteId};
+use crate::wire::ApiKey;
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub struct SequenceView {
+    pub us: i64,
+    /// The last event that has happened.
+    pub event: u64,
+    /// By the instant of sending.
+    pub frames: Vec<FrameView>,
+    pub marks: Vec<MarkView>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct FrameView {
+    /// Stable until the next action or branch switch.
+    pub id: usize,
+    /// As in share links. Absent if no fault can affect it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// A lane; likewise `to`.
+    pub from: usize,
+    pub to: usize,
+    pub sent_us: i64,
+    /// When it arrives or is lost, which may be after the position.
+    pub end_us: i64,
+    /// At `end_us`.
+    pub outcome: FrameOutcome,
+    pub kind: FrameKind,
+    /// Empty for a TCP segment without a payload.
+    pub api: String,
+    pub api_version: i16,
+    /// In bytes, with the size prefix.
+    pub size: u64,
+    /// The values of its first record and, if it has several, its last.
+    pub records: Vec<String>,
+    /// How a share consumer's request acknowledges them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub acknowledgement: Option<String>,
+    pub background: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum FrameOutcome {
+    /// At the last computed event.
+    InFlight,
+    Delivered,
+    Lost,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub struct MarkView {
+    /// Into the story's marks.
+    #[serde(skip)]
+    pub index: usize,
+    pub event: u64,
+    pub us: i64,
+    pub lane: usize,
+    pub kind: MarkKind,
+    pub(crate) what: MarkEvent,
+    /// The record's value, for a mark about one record.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub record: Option<String>,
+    /// `orders-0`, for a mark about a log.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub partition: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub partition_number: Option<i32>,
+    /// The name of a real client's card. Several cards can share a lane.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub client: Option<String>,
+    /// Whether it is about the state or the members of a share group.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    pub in_share_group: bool,
+    pub background: bool,
+}
+
+/// The value that a program passed to `send`.
+fn record_value(run: &Run, record: i64) -> Option<String> {
+    let sent = run.story().record(usize::try_from(record).ok()?)?.sent;
+    let EventKind::Handled { input: Input::Command(_, Command::Send(record)), .. } = &run.event(sent)?.what else {
+        return None;
+    };
+    Some(record.value.as_ref().map_or_else(|| "null".to_owned(), |value| display_text(value)))
+}
+
+fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
+    let write = frame.write().and_then(WriteId::of).filter(|_| frame.sent >= 0);
+    let shared = run.share_records(frame).unwrap_or_default();
+    let sends = run.sends_of(&shared);
+    let (first, last) =
+        sends.first().zip(sends.last()).map_or(frame.records, |(first, last)| (*first as i64, *last as i64));
+    let records = std::iter::once(first).chain((last != first).then_some(last));
+    FrameView {
+        id,
+        name: write.and_then(|write| run.frame_name(write)),
+        from: frame.from,
+        to: frame.to,
+        sent_us: frame.sent,
+        end_us: frame.end,
+        outcome: match frame.outcome {
+            IN_FLIGHT => FrameOutcome::InFlight,
+            DELIVERED => FrameOutcome::Delivered,
+            _ => FrameOutcome::Lost,
+        },
+        kind: frame.kind,
+        api: if frame.source == FrameSource::Control { "" } else { ApiKey(frame.api_key).name() }.to_owned(),
+        api_version: frame.api_version,
+        size: frame.size,
+        records: records.filter_map(|record| record_value(run, record)).collect(),
+        acknowledgement: shared.acknowledgement(),
+        background: frame.background,
+    }
+}
+
+/// In a lane of real clients: the one whose request a fault affects, or that sends a batch.
+fn real_client(run: &Run, mark: &MarkRow) -> Option<String> {
+    let clients = run.lab().frame_observer(run.story().lanes.get(mark.lane)?.process)?.clients();
+    let event = run.event(mark.event)?;
+    let index = match mark.what {
+        MarkEvent::Fault { real_sender, .. } => real_sender,
+        _ => event.notes().find_map(|note| match note {
+            Note::Observed(Observation::Batch { client, .. }) => Some(*client),
+            _ => None,
+        }),
+    };
+    Some(clients.get(index?)?.name.clone())
+}
+
+fn is_in_share_group(run: &Run, mark: &MarkRow) -> bool {
+    run.event(mark.event).into_iter().flat_map(|event| event.notes()).any(|note| match note {
+        Note::GroupStateChanged { group, .. }
+        | Note::MemberJoined { group, .. }
+        | Note::MemberRemoved { group, .. }
+        | Note::OffsetDeleted { group, .. } => {
+            run.snapshot().history.shares.members.iter().any(|member| member.group == *group)
+        }
+        _ => false,
+    })
+}
+
+fn mark_view(run: &Run, index: usize) -> MarkView {
+    let story = run.story();
+    let mark = &story.mark_rows[index];
+    let partition = story.partition_of(mark);
+    MarkView {
+        index,
+        event: mark.event,
+        us: mark.at,
+        lane: mark.lane,
+        kind: mark.what.kind(),
+        what: mark.what.clone(),
+        record: mark.what.record_id().and_then(|id| record_value(run, id as i64)),
+        partition: partition.map(|shown| format!("{}-{}", shown.topic, shown.partition)),
+        partition_number: partition.map(|shown| shown.partition),
+        client: real_client(run, mark),
+        in_share_group: is_in_share_group(run, mark),
+        background: mark.background,
+    }
+}
+
+/// How many marks have happened at the position.
+fn mark_count(run: &Run) -> usize {
+    run.story().mark_rows.partition_point(|mark| mark.event < run.ordinal())
+}
+
+/// The frames and marks of a scope between `from_us` and the position. With `fold`, without background traffic, except
+/// for the exchanges of which one of the steps has selected a frame.
+pub(crate) fn sequence(run: &Run, steps: &[StepView], scope: Option<&Scope>, from_us: i64, fold: bool) -> SequenceView {
+    let story = run.story();
+    let is_selected = |frame: &FrameRow| {
+        let steps = steps.iter().filter(|step| step.event < run.ordinal());
+        let mut selected = steps.filter_map(|step| story.frame(step.frame.as_ref()?.id));
+        selected.any(|other| (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id))
+    };
+    let is_folded = |frame: &FrameRow| fold && frame.background && !is_selected(frame);
+    let frames = story
+        .numbered_frames()
+        .filter(|(_, frame)| frame.event < run.ordinal() && frame.end >= from_us && !is_folded(frame));
+    let mut frames = frames.map(|(id, _)| id).collect();
+    if let Some(scope) = scope {
+        scope.retain_frames(run, &mut frames);
+    }
+    let frames = story.in_sending_order(frames).into_iter();
+    let marks = story.mark_rows.partition_point(|mark| mark.at < from_us)..mark_count(run);
+    let marks = marks.filter(|index| !(fold && story.mark_rows[*index].background));
+    let marks = marks.filter(|index| scope.is_none_or(|scope| scope.has_mark(run, &story.mark_rows[*index])));
+    SequenceView {
+        us: run.at(),
+        event: run.ordinal().saturating_sub(1),
+        frames: frames.filter_map(|id| Some(frame_view(run, id, story.frame(id)?))).collect(),
+        marks: marks.map(|index| mark_view(run, index)).collect(),
+    }
+}
+
+/// The marks of the last event since t = 0 that has any, without background ones.
+pub(crate) fn latest_marks(run: &Run) -> Vec<MarkView> {
+    let marks = &run.story().mark_rows[..mark_count(run)];
+    let Some(last) = marks.iter().rfind(|mark| !mark.background).filter(|mark| mark.at >= 0) else {
+        return Vec::new();
+    };
+    let latest = marks.partition_point(|mark| mark.event < last.event)..marks.len();
+    latest.filter(|index| !marks[*index].background).map(|index| mark_view(run, index)).collect()
+}
