@@ -148,7 +148,7 @@ test("a bad command line gets an explanation and the native exit code", async ()
     ["lab mine.toml", 2, "use --watch mine.toml"],
     ["lab --port 0 --listen 65535", 2, "--listen 65535: 3 brokers need the ports"],
     ["lab --listen --topic orders", 2, "NAME:PARTITIONS"],
-    ["lab --port 0 --topic orders:1", 2, "need --listen"],
+    ["lab --port 0 --topic orders:1", 2, "--topic needs --listen"],
     ["sweep node app.js", 2, "expected -- and then a command"],
     ["sweep -- ./absent", 2, "there is no such program"],
     ["html hello -o mine.toml", 2, "must end in .html"],

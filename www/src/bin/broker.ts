@@ -1,37 +1,15 @@
 // `steplog broker`: `createCluster` and `listen`, until Ctrl-C.
 
 import { COMMANDS_HELP, serveCommands } from "./broker-commands.js";
-import {
-  ADDRESS_HELP,
-  ADDRESS_OPTIONS,
-  BROKERS_HELP,
-  CLUSTER_HELP,
-  CLUSTER_OPTIONS,
-  clusterOptions,
-  listenOptions,
-  listeningCluster,
-  portHelp,
-} from "./cluster-options.js";
-import { type Command, UsageError, needsNative, parse } from "./command.js";
+import { clusterOptions, listenOptions, listeningCluster } from "./cluster-options.js";
+import { type Command, UsageError, needsNative } from "./command.js";
 import { interrupted } from "./interrupted.js";
+import { parse } from "./options.js";
 
-const PORT = 9092;
 const UNIT_BYTES: Record<string, bigint> = { K: 1n << 10n, M: 1n << 20n, G: 1n << 30n };
 
 export const broker: Command = {
-  usage: `Usage: steplog broker [OPTIONS]
-
-Options:
-${BROKERS_HELP}
-${portHelp(PORT)}
-${ADDRESS_HELP}
-${CLUSTER_HELP}
-      --record                              Record the run, for the commands findings and save-report
-      --memory                              Has no effect; accepted as by the native command
-      --memory-limit <SIZE>                 Reject records once a broker holds this much, e.g. 200M [default: 1G]
-      --until-eof                           Stop when standard input ends, as it does when the program that writes to it dies
-
-It prints \`ready HOST:PORT,…\`, the value for bootstrap.servers. Ctrl-C stops it and discards all data.
+  notes: `It prints \`ready HOST:PORT,…\`, the value for bootstrap.servers. Ctrl-C stops it and discards all data.
 
 Each command on standard input gets one line in response:
 ${COMMANDS_HELP.map((line) => `  ${line}`).join("\n")}`,
@@ -54,21 +32,7 @@ ${COMMANDS_HELP.map((line) => `  ${line}`).join("\n")}`,
 };
 
 export function brokerOptions(args: string[]) {
-  const { values, positionals } = parse(args, {
-    options: {
-      brokers: { type: "string" },
-      port: { type: "string", default: String(PORT) },
-      ...ADDRESS_OPTIONS,
-      ...CLUSTER_OPTIONS,
-      record: { type: "boolean" },
-      memory: { type: "boolean" },
-      "memory-limit": { type: "string" },
-      "until-eof": { type: "boolean" },
-    },
-    native: ["override", "from-env", "feature", "cluster-id", "log-level", "log-format", "parent"],
-    positionals: 1,
-  });
-  if (positionals[0] !== undefined) throw needsNative(`Reading the properties file \`${positionals[0]}\``);
+  const { values } = parse("broker", args, (file) => needsNative(`Reading the properties file \`${file}\``));
   const { brokers, topics, config } = clusterOptions(values);
   if (values["memory-limit"] !== undefined) config["steplog.memory.max.bytes"] = bytesOf(values["memory-limit"]);
   return {

@@ -8,40 +8,17 @@ import { loadEngine } from "../engine/node.js";
 import { messageOf } from "../error-message.js";
 import { UsageError, integer, pairs, portOf } from "./command.js";
 
-export const CLUSTER_OPTIONS = {
-  topic: { type: "string", multiple: true },
-  set: { type: "string", multiple: true },
-} as const;
-
-export const BROKERS_HELP = `      --brokers <N>                         The number of brokers, up to ${BROKERS_MAX} [default: 1]`;
-
-export const CLUSTER_HELP = `      --topic <NAME:PARTITIONS[:REPLICAS]>  Create this topic. Can be repeated
-      --set <KEY=VALUE>                     Set a key of server.properties on every broker. Can be repeated`;
-
-export const ADDRESS_OPTIONS = {
-  bind: { type: "string" },
-  advertise: { type: "string" },
-} as const;
-
-export const portHelp = (byDefault: number): string =>
-  `      --port <PORT>                         The first broker's port; the others follow. 0 picks free ones [default: ${byDefault}]`;
-
-export const ADDRESS_HELP = `      --bind <ADDRESS>                      Accept Kafka clients on this IP address, or on all with 0.0.0.0. There is no
-                                            authentication [default: 127.0.0.1]
-      --advertise <HOST[:PORT,…]>           The address that clients are told to use, with a proxy's first port or all its
-                                            ports [default: the bound address]`;
-
 export function clusterOptions(values: { brokers?: string; topic?: string[]; set?: string[] }) {
   return {
     brokers: integer("--brokers", values.brokers ?? "1", 1, BROKERS_MAX),
     topics: (values.topic ?? []).map(topicOf),
-    config: pairs("--set", values.set, "num.partitions=3"),
+    config: Object.fromEntries(pairs("--set", values.set, "num.partitions=3")),
   };
 }
 
-/** Without `port`, the brokers take free ports. `portOption` is its name in errors. */
+/** `portOption` is its name in errors. */
 export function listenOptions(
-  { port = "0", bind, advertise }: { port?: string; bind?: string; advertise?: string },
+  { port, bind, advertise }: { port: string; bind?: string; advertise?: string },
   brokers: number,
   portOption = "--port",
 ): ListenOptions {

@@ -1,6 +1,5 @@
-// What the bin's commands share: their interface, the parsing of their arguments, and their errors.
+// What the bin's commands share: their interface, the values of their options, and their errors.
 
-import { parseArgs, type ParseArgsConfig } from "node:util";
 import { closest, distance } from "fastest-levenshtein";
 
 import { firstPort } from "../cluster/arguments.js";
@@ -9,8 +8,10 @@ import type { Language } from "../messages/language.js";
 import { type CommandMessages, commandMessages } from "./messages.js";
 
 export interface Command {
-  /** Its help, after the line from the table of commands. */
-  usage: string;
+  /** Ends its line of usage, after the arguments from the table of options. */
+  usageSuffix?: string;
+  /** Ends its help. */
+  notes?: string;
   /** Resolves to the exit code. */
   execute(args: string[]): Promise<number>;
 }
@@ -37,33 +38,6 @@ export function needsNative(what: string): UnsupportedError {
 export function didYouMean(typed: string, names: readonly string[], say = commandMessages.en): string {
   const nearest = closest(typed, names);
   return nearest && distance(typed, nearest) <= 1 + typed.length / 3 ? say.didYouMean(nearest) : "";
-}
-
-type Options = NonNullable<ParseArgsConfig["options"]>;
-
-/** `native` lists the options that only the native command has. */
-export function parse<const T extends Options>(
-  args: string[],
-  { options, native = [], positionals = 0 }: { options: T; native?: string[]; positionals?: number },
-): ReturnType<typeof parseArgs<{ options: T; allowPositionals: true }>> {
-  for (const token of parseArgs({ args, options, strict: false, tokens: true }).tokens) {
-    if (token.kind !== "option") continue;
-    const { name, rawName, value, inlineValue } = token;
-    if (!Object.hasOwn(options, name)) {
-      if (native.includes(name)) throw needsNative(rawName);
-      const known = Object.keys(options).map((option) => `--${option}`);
-      throw new UsageError((say) => say.unknownOption(rawName, didYouMean(rawName, known, say)));
-    }
-    // Node's parser rejects these too, but only in English.
-    const takesValue = options[name]?.type === "string";
-    if (!takesValue && value !== undefined) throw new UsageError((say) => say.takesNoValue(rawName));
-    if (takesValue && (value === undefined || (!inlineValue && /^-./s.test(value))))
-      throw new UsageError((say) => say.missingValue(`--${name}`));
-  }
-  const parsed = parseArgs({ args, options, allowPositionals: true });
-  const extra = parsed.positionals[positionals];
-  if (extra !== undefined) throw new UsageError((say) => say.unexpectedArgument(extra));
-  return parsed;
 }
 
 export function integer(option: string, text: string, min: number, max: number): number {
@@ -94,14 +68,11 @@ export function seedOf(text: string | undefined): bigint | undefined {
   throw new UsageError((say) => say.expectedSeed(text));
 }
 
-/** Reads the values of a repeated `--option NAME=VALUE`. */
-export function pairs(option: string, texts: string[] = [], example: string): Record<string, string> {
-  const found = new Map<string, string>();
-  for (const text of texts) {
+/** Reads the values of a repeated `--option NAME=VALUE`, in order. */
+export function pairs(option: string, texts: string[] = [], example: string): [name: string, value: string][] {
+  return texts.map((text) => {
     const [, name, value = ""] = /^\s*([^=]+?)\s*=(.*)$/s.exec(text) ?? [];
     if (!name) throw new UsageError((say) => say.expectedPair(`${option} ${text}`, example));
-    if (found.has(name)) throw new UsageError((say) => say.givenTwice(`${option} ${name}`));
-    found.set(name, value.trim());
-  }
-  return Object.fromEntries(found);
+    return [name, value.trim()];
+  });
 }

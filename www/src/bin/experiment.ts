@@ -15,13 +15,6 @@ import { UsageError, didYouMean, pairs, seedOf } from "./command.js";
 import { experimentName, fileAt, readExperiment } from "./experiment-file.js";
 import { commandMessages } from "./messages.js";
 
-export const EXPERIMENT_OPTIONS = { knob: { type: "string", multiple: true }, seed: { type: "string" } } as const;
-
-export const KNOB_HELP = "      --knob <NAME=VALUE>  Set one of the experiment's knobs, e.g. acks=all. Can be repeated";
-
-export const EXPERIMENT_HELP = `${KNOB_HELP}
-      --seed <SEED>        Use this random seed instead of the experiment's`;
-
 export interface Experiment {
   session: engine.Session;
   compiled: Uint8Array;
@@ -39,7 +32,12 @@ export function loadJava(): void {
   engine.setJavaLibrary(JSON.parse(library.toString()) as engine.JavaLibrary);
 }
 
-export const knobsOf = (texts?: string[]): Record<string, string> => pairs("--knob", texts, "acks=all");
+export function knobsOf(texts?: string[]): Record<string, string> {
+  const choices = pairs("--knob", texts, "acks=all");
+  const twice = choices.map(([name]) => name).find((name, index, names) => names.indexOf(name) < index);
+  if (twice) throw new UsageError((say) => say.givenTwice(`--knob ${twice}`));
+  return Object.fromEntries(choices);
+}
 
 export function openExperiment(nameOrPath: string, options: { knob?: string[]; seed?: string }): Experiment {
   const [knobs, seed] = [knobsOf(options.knob), seedOf(options.seed)];

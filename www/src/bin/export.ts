@@ -13,8 +13,9 @@ import type { StoryboardIndex } from "../lab/storyboards.js";
 import { packagedSite } from "../report/packaged-site.js";
 import { isPlayground } from "../site/location.js";
 import { whileOpen } from "./chrome.js";
-import { type Command, UsageError, integer, oneOf, parse } from "./command.js";
-import { EXPERIMENT_HELP, EXPERIMENT_OPTIONS, type Experiment, openExperiment } from "./experiment.js";
+import { type Command, UsageError, integer, oneOf } from "./command.js";
+import { type Experiment, openExperiment } from "./experiment.js";
+import { parse } from "./options.js";
 import { writeOutput } from "./output.js";
 import { serve } from "./site-server.js";
 import { storyboardFile } from "./storyboard-file.js";
@@ -34,40 +35,10 @@ const PLAYGROUND_US = 10_000_000;
 const TIMEOUT_MINUTES = 10;
 
 export const exportCommand: Command = {
-  usage: `Usage: steplog export [OPTIONS] <NAME|FILE>
-
-Arguments:
-  <NAME|FILE>  A built-in experiment, or the path of an experiment file
-
-Options:
-  -o, --output <FILE>      The file to write or replace, for Markdown with its images. Without this option,
-                           no file is replaced [default: NAME.gif]
-      --format <FORMAT>    [default: from the extension of --output]
-                             gif         all steps as an animation, under 2 MB
-                             png, svg    one step
-                             strip       all steps as one PNG, with captions
-                             markdown    a caption and an image for each step: FILE.md, FILE-step-1.png, …
-                             storyboard  for <step-lab storyboard="…">, so that your own lesson starts at once
-      --step <STEP>        The step of a png or svg, from 1 [default: the last]
-${EXPERIMENT_HELP}
-      --lang <en|zh>       The language [default: en, or zh if the title is only in Chinese]
-      --theme <light|dark> The colours [default: light]
-      --link <URL>         The page that has the live lab. Markdown links to it
-
-All formats except storyboard need Chrome, Chromium or Edge. CHROME_BIN selects one.`,
+  notes: `All formats except storyboard need Chrome, Chromium or Edge. CHROME_BIN selects one.`,
 
   async execute(args) {
-    const text = { type: "string" } as const;
-    const options = {
-      ...EXPERIMENT_OPTIONS,
-      output: { ...text, short: "o" },
-      format: text,
-      step: text,
-      lang: text,
-      theme: text,
-      link: text,
-    };
-    const { values, positionals } = parse(args, { options, positionals: 1 });
+    const { given, values, positionals } = parse("export", args);
     const [name] = positionals;
     if (name === undefined) throw new UsageError("expected an experiment's name or file, e.g. `steplog export hello`");
     const format = formatOf(values.format, values.output);
@@ -80,7 +51,7 @@ All formats except storyboard need Chrome, Chromium or Edge. CHROME_BIN selects 
     const experiment = openExperiment(name, values);
     const lesson = experiment.session.lesson();
     const isChinese = /\p{sc=Han}/u.test(lesson.title.en);
-    const language = oneOf("--lang", values.lang ?? (isChinese ? "zh" : "en"), ["en", "zh"]);
+    const language = oneOf("--lang", given.lang ?? (isChinese ? "zh" : values.lang), ["en", "zh"]);
     const output = values.output ?? `${lesson.name}${format === "strip" ? "-steps" : ""}${EXTENSIONS[format]}`;
     const checkReplacing = (paths: string[]): void => {
       // Unlike `existsSync`, this also finds a link to a missing file, which a write would follow.

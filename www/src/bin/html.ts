@@ -7,34 +7,18 @@ import { FILE_CHARACTERS_MAX } from "../lab/file-limit.js";
 import { readPackagedSite } from "../report/packaged-site.js";
 import { embedPage, readText, singleFile } from "../report/single-file.js";
 import { isPlayground } from "../site/location.js";
-import { type Command, UsageError, oneOf, parse } from "./command.js";
-import { EXPERIMENT_HELP, EXPERIMENT_OPTIONS, type Experiment, openExperiment } from "./experiment.js";
+import { type Command, UsageError, oneOf } from "./command.js";
+import { type Experiment, openExperiment } from "./experiment.js";
+import { parse } from "./options.js";
 import { writeOutput } from "./output.js";
 
 export const html: Command = {
-  usage: `Usage: steplog html [OPTIONS] [NAME|FILE] --output <OUT.html>
-
-Arguments:
-  [NAME|FILE]  A built-in experiment, or the path of an experiment file [default: all lessons and the playground]
-
-Options:
-  -o, --output <OUT.html>  The file to write
-${EXPERIMENT_HELP}
-      --lang <en|zh>       The lab's language [default: en]
-      --playground         Open the experiment in the playground`,
+  usageSuffix: "--output <OUT.html>",
 
   async execute(args) {
-    const { values, positionals } = parse(args, {
-      options: {
-        ...EXPERIMENT_OPTIONS,
-        output: { type: "string", short: "o" },
-        lang: { type: "string" },
-        playground: { type: "boolean" },
-      },
-      positionals: 1,
-    });
+    const { given, values, positionals } = parse("html", args);
     const [name] = positionals;
-    const { output, ...labOptions } = values;
+    const { output, ...labOptions } = given;
     const { playground = false } = labOptions;
     if (output === undefined) throw new UsageError("expected the file to write, e.g. -o lab.html");
     // Also keeps swapped arguments from overwriting the experiment.

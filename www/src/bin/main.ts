@@ -3,7 +3,7 @@
 
 import { readFileSync } from "node:fs";
 
-import TABLE from "../../../crate/src/native/cli/commands.json";
+import TABLE from "../../../crate/src/commands/commands.json";
 import { messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
 import { broker } from "./broker.js";
@@ -11,15 +11,17 @@ import { type Command, UsageError, didYouMean, needsNative } from "./command.js"
 import { explain } from "./explain.js";
 import { exportCommand } from "./export.js";
 import { grade } from "./grade.js";
+import { helpOf } from "./help.js";
 import { html } from "./html.js";
 import { lab } from "./lab.js";
 import { list } from "./list.js";
 import { commandMessages } from "./messages.js";
 import { newCommand } from "./new.js";
+import type { CommandName } from "./options.js";
 import { run } from "./run.js";
 import { sweep } from "./sweep/sweep.js";
 
-const HANDLERS: Record<string, Command> = {
+const HANDLERS: Record<CommandName, Command> = {
   broker,
   explain,
   export: exportCommand,
@@ -33,9 +35,8 @@ const HANDLERS: Record<string, Command> = {
 };
 
 const COMMANDS = TABLE.filter(({ builds }) => builds.includes("npm")).map(({ name, about, npmAbout = about }) => ({
-  name,
+  name: name as CommandName,
   about: npmAbout,
-  handler: HANDLERS[name],
 }));
 
 const HELP = `A Kafka you can step through (the npm package, which runs on WebAssembly)
@@ -70,8 +71,10 @@ function unavailable(given: string): UsageError {
 
 /** It is needed even if the arguments cannot be parsed. */
 function languageOfErrors(args: string[]): Language {
-  const isChinese = args.some((arg, index) => arg === "--lang=zh" || (arg === "--lang" && args[index + 1] === "zh"));
-  return isChinese ? "zh" : "en";
+  const values = args.flatMap(
+    (arg, index) => (arg === "--lang" ? args[index + 1] : /^--lang=(.*)/.exec(arg)?.[1]) ?? [],
+  );
+  return values.at(-1) === "zh" ? "zh" : "en";
 }
 
 /** What follows `--` belongs to another program. */
@@ -87,9 +90,11 @@ async function main([name, ...args]: string[]): Promise<number> {
     return print(`steplog ${(JSON.parse(manifest) as { version: string }).version}`);
   }
   const command = COMMANDS.find((known) => known.name === name);
-  if (!command?.handler) throw unavailable(name);
-  const { about, handler } = command;
-  return ownOf(args).some(isHelp) ? print(`${about}\n\n${handler.usage}`) : handler.execute(args);
+  if (!command) throw unavailable(name);
+  const handler = HANDLERS[command.name];
+  return ownOf(args).some(isHelp)
+    ? print(`${command.about}\n\n${helpOf(command.name, handler)}`)
+    : handler.execute(args);
 }
 
 try {

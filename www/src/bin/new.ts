@@ -8,23 +8,14 @@ import zh from "../../../crate/src/native/cli/new/zh.toml";
 import * as engine from "../../pkg/steplog.js";
 import { loadEngine } from "../engine/node.js";
 import { readSchema, readSources } from "./authoring-files.js";
-import { type Command, oneOf, parse } from "./command.js";
+import { type Command, oneOf } from "./command.js";
 import { loadJava } from "./experiment.js";
+import { parse } from "./options.js";
 import { printOutput } from "./output.js";
 
 export const newCommand: Command = {
-  usage: `Usage: steplog new [OPTIONS] <NAME>
-
-Arguments:
-  <NAME>  The lesson's name or path. The file is NAME.toml
-
-Options:
-      --from <LESSON>  Copy this built-in lesson (see \`steplog list\`), with its narration in both languages
-      --lang <en|zh>   The language of messages, and without --from, of the lesson [default: en]`,
-
   async execute(args) {
-    const options = { from: { type: "string" }, lang: { type: "string" } } as const;
-    const { values, positionals } = parse(args, { options, positionals: 1 });
+    const { values, positionals } = parse("new", args);
     const [name = ""] = positionals;
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     loadEngine();

@@ -33,31 +33,22 @@ const SLOW_SHUTDOWN: Duration = Duration::from_secs(10);
 
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// A Kafka server.properties file [default: a single node on 127.0.0.1:9092, with data in /tmp/kafka-logs]
     file: Option<PathBuf>,
-    /// Set a configuration key. Takes precedence over every other source, and rejects a misspelled key.
-    #[arg(long = "set", value_name = "KEY=VALUE")]
+    #[arg(long = "set")]
     set: Vec<String>,
-    /// Override a key of the file, as with kafka-server-start.sh.
-    #[arg(long = "override", value_name = "KEY=VALUE")]
+    #[arg(long = "override")]
     overrides: Vec<String>,
-    /// Read keys from KAFKA_* environment variables, and CLUSTER_ID, as the images of Apache, Confluent and Bitnami do.
     #[arg(long)]
     from_env: bool,
-    /// Keep all data in memory. It is lost on exit.
     #[arg(long)]
     memory: bool,
     #[command(flatten)]
     memory_limit: memory_limit::Options,
-    /// Create this topic if it does not exist.
-    #[arg(long = "topic", value_name = topics::FORM, value_parser = topics::parse)]
+    #[arg(long = "topic", value_parser = topics::parse)]
     topics: Vec<NewTopic>,
-    /// Set a feature level in a new cluster, as with `kafka-storage.sh format`.
-    #[arg(long = "feature", value_name = "NAME=LEVEL", value_parser = parse_feature)]
+    #[arg(long = "feature", value_parser = parse_feature)]
     features: Vec<(String, i16)>,
-    /// The cluster id for an empty log directory, as with `kafka-storage.sh format`. By default, nodes with the same
-    /// controller.quorum.voters derive the same id.
-    #[arg(long, value_name = "ID", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    #[arg(long, value_parser = clap::builder::NonEmptyStringValueParser::new())]
     cluster_id: Option<String>,
     #[command(flatten)]
     log: logging::Options,
@@ -67,8 +58,7 @@ pub struct Arguments {
     /// Record flushes in this file, so that a power cut can be emulated.
     #[arg(long = "flushes", value_name = "FILE", hide = true)]
     flushes: Option<PathBuf>,
-    /// Exit when the parent process, PID, exits or is killed.
-    #[arg(long, value_name = "PID")]
+    #[arg(long)]
     parent: Option<i32>,
     /// Always rejected, with the setting to use instead.
     #[arg(long, hide = true)]

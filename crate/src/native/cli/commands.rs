@@ -19,8 +19,9 @@ struct Entry {
     about: String,
 }
 
-static TABLE: LazyLock<Vec<Entry>> =
-    LazyLock::new(|| serde_json::from_str(include_str!("commands.json")).expect("commands.json is valid"));
+static TABLE: LazyLock<Vec<Entry>> = LazyLock::new(|| {
+    serde_json::from_str(include_str!("../../commands/commands.json")).expect("commands.json is valid")
+});
 
 fn native() -> impl Iterator<Item = &'static Entry> {
     TABLE.iter().filter(|entry| entry.builds.contains(&Build::Native))

@@ -8,15 +8,12 @@ use crate::native::experiment;
 
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// An experiment's name (see `steplog list`), or a path to an experiment.toml.
     name: String,
     #[command(flatten)]
     knobs: Knobs,
-    /// The language of the lesson's text, and of errors.
-    #[arg(long, value_enum, default_value_t = Language::English)]
+    #[arg(long, value_enum)]
     lang: Language,
-    /// Check every combination of knob values.
-    #[arg(long, conflicts_with = "choices")]
+    #[arg(long)]
     all: bool,
 }
 

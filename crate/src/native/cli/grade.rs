@@ -10,24 +10,18 @@ use crate::native::experiment::File;
 
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// An exercise's name (see `steplog list exercise`), or a path to an experiment.toml.
     exercise: String,
-    /// The Java that replaces the exercise's starter.
     #[arg(required_unless_present_any = ["starter", "solution"])]
     file: Option<String>,
     #[command(flatten)]
     knobs: Knobs,
-    /// Print the verdict as JSON.
     #[arg(long)]
     json: bool,
-    /// Print the task and the starter instead.
-    #[arg(long, conflicts_with_all = ["file", "json", "solution"])]
+    #[arg(long)]
     starter: bool,
-    /// Print the explained solution instead.
-    #[arg(long, conflicts_with_all = ["file", "json"])]
+    #[arg(long)]
     solution: bool,
-    /// The language of the verdict, and of errors.
-    #[arg(long, value_enum, default_value_t = Language::English)]
+    #[arg(long, value_enum)]
     lang: Language,
 }
 

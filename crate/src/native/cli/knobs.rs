@@ -8,8 +8,7 @@ use crate::native::experiment;
 
 #[derive(Debug, clap::Args)]
 pub struct Knobs {
-    /// Set one of the experiment's knobs (see `steplog list`), e.g. `acks=all`. Can be repeated.
-    #[arg(long = "knob", value_name = "NAME=VALUE", value_parser = parse_choice)]
+    #[arg(long = "knob", value_parser = parse_choice)]
     choices: Vec<(String, String)>,
 }
 

@@ -23,33 +23,21 @@ const FIRST_PORT_MAX: i64 = u16::MAX as i64 + 1 - BROKERS as i64;
 
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// The port; 0 picks a free one
-    #[arg(long, default_value_t = 8080)]
+    #[arg(long)]
     port: u16,
-    /// Show this experiment file, and reload it whenever it changes
-    #[arg(long, value_name = "FILE")]
+    #[arg(long)]
     watch: Option<PathBuf>,
-    /// The built site [default: www/dist of the checkout that this program was built from]
-    #[arg(long, value_name = "DIR")]
+    #[arg(long)]
     site: Option<PathBuf>,
-    /// Serve 3 brokers from this port, and show them with their clients; 0 picks free ports [default: 9092]
-    #[arg(long, value_name = "PORT", num_args = 0..=1, default_missing_value = "9092", conflicts_with = "watch")]
-    #[arg(value_parser = clap::value_parser!(u16).range(..=FIRST_PORT_MAX))]
+    #[arg(long, value_parser = clap::value_parser!(u16).range(..=FIRST_PORT_MAX))]
     listen: Option<u16>,
-    /// With --listen: create this topic. REPLICAS defaults to 3
-    #[arg(long = "topic", value_name = topics::FORM, value_parser = topics::parse)]
-    #[arg(requires = "listen", conflicts_with = "watch")]
+    #[arg(long = "topic", value_parser = topics::parse)]
     topics: Vec<NewTopic>,
-    /// With --listen: set a configuration key on every node
-    #[arg(long, value_name = "KEY=VALUE", requires = "listen", conflicts_with = "watch")]
+    #[arg(long)]
     set: Vec<String>,
-    /// With --listen: accept Kafka clients on this IP address, or on all with 0.0.0.0. There is no authentication. The
-    /// page stays on loopback [default: 127.0.0.1]
-    #[arg(long, value_name = "ADDRESS", requires = "listen", conflicts_with = "watch")]
+    #[arg(long)]
     bind: Option<String>,
-    /// With --listen: the address that clients are told to use, with a proxy's first port or all its ports [default: the
-    /// bound address]
-    #[arg(long, value_name = "HOST[:PORT,…]", requires = "listen", conflicts_with = "watch")]
+    #[arg(long)]
     advertise: Option<String>,
 }
 

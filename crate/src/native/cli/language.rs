@@ -24,8 +24,9 @@ impl ValueEnum for Language {
 
 /// The language of a command's errors. It is needed even if the arguments cannot be parsed.
 pub fn of_errors(arguments: &[String]) -> Language {
-    let is_chinese = arguments.windows(2).any(|pair| pair == ["--lang", "zh"] || pair[1] == "--lang=zh");
-    if is_chinese { Language::Chinese } else { Language::English }
+    let mut pairs = arguments.windows(2).rev();
+    let last = pairs.find_map(|pair| pair[1].strip_prefix("--lang=").or((pair[0] == "--lang").then_some(&pair[1])));
+    if last == Some("zh") { Language::Chinese } else { Language::English }
 }
 
 /// Clap's own texts are only in English.

@@ -15,16 +15,12 @@ use crate::native::experiment;
 const WORDS_FILE: &str = include_str!("../../../../book/search.toml");
 
 #[derive(Debug, clap::Args)]
-#[command(mut_arg("choices", |knob| knob.requires("words")))]
 pub struct Arguments {
-    /// Words to search for, in English or Chinese. An experiment's name or path lists only that one.
     words: Vec<String>,
     #[command(flatten)]
     knobs: Knobs,
-    /// The language of titles and messages.
-    #[arg(long, value_enum, default_value_t = Language::English)]
+    #[arg(long, value_enum)]
     lang: Language,
-    /// Print one JSON array with each experiment's cluster, topics, clients and faults.
     #[arg(long)]
     json: bool,
 }

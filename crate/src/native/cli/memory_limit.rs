@@ -3,8 +3,7 @@
 #[derive(Debug, Clone, Copy, clap::Args)]
 #[group(id = "memory_options")]
 pub(super) struct Options {
-    /// With --memory: reject records once a broker holds this much, e.g. 200M or 4G [default: 1G]
-    #[arg(long, value_name = "SIZE", value_parser = parse_size, requires = "memory")]
+    #[arg(long, value_parser = parse_size, requires = "memory")]
     memory_limit: Option<i64>,
 }
 

@@ -1,7 +1,7 @@
 //! The command line: parsing, dispatch and exit codes.
 //!
-//! Each subcommand has a file, and a row in `commands.json`. It prints its result on stdout, everything else on stderr,
-//! and fails with an [`Outcome`]; only [`main`] turns that into an exit code.
+//! Each subcommand has a file, and a row in the tables of `crate::commands`. It prints its result on stdout, everything
+//! else on stderr, and fails with an [`Outcome`]; only [`main`] turns that into an exit code.
 
 mod broker;
 mod cluster;
@@ -18,6 +18,7 @@ mod list;
 mod log_sizes;
 mod memory_limit;
 mod new;
+mod options;
 mod run;
 mod run_java;
 mod server_stop;
@@ -182,7 +183,7 @@ pub fn main() -> ExitCode {
         let advice = "-daemon is not supported. Use a service manager, or `nohup steplog server-start FILE &`.";
         return Outcome::Wrong(advice.to_owned()).exit();
     }
-    let matches = commands::describe(Cli::command()).try_get_matches_from(&args);
+    let matches = options::apply(commands::describe(Cli::command())).try_get_matches_from(&args);
     let command = match matches.and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => cli.command,
         Err(error) => return invalid_command_line(&error).exit(),

@@ -35,47 +35,31 @@ The file format is described in docs/reference/experiments.md.";
 #[derive(Debug, clap::Args)]
 #[command(after_help = AFTER_HELP)]
 pub struct Arguments {
-    /// A built-in experiment (see `steplog list`), or the path of an experiment file or a Java file.
     pub name: String,
-    /// More Java files. Each file with a `main` is a process.
-    #[arg(value_name = "FILE.java")]
     pub more: Vec<String>,
     #[command(flatten)]
     pub knobs: Knobs,
-    /// Use this random seed instead of the experiment's.
     #[arg(long)]
     pub seed: Option<u64>,
-    /// Stop at this cluster time, e.g. `3.2s`. If the programs have not finished, no fact is checked. Java programs
-    /// get Ctrl-C then, in the simulator by default at 10min.
-    #[arg(long, value_name = "DURATION", value_parser = parse_instant)]
+    #[arg(long, value_parser = parse_instant)]
     pub until: Option<Duration>,
-    /// Fail if the programs have not finished after this much cluster time [default: 10min].
-    #[arg(long, value_name = "DURATION", value_parser = parse_instant, conflicts_with = "until")]
+    #[arg(long, value_parser = parse_instant)]
     pub time_limit: Option<Duration>,
-    /// For Java files: the number of brokers [default: 1].
-    #[arg(long, value_name = "N", conflicts_with = "bootstrap")]
+    #[arg(long)]
     pub brokers: Option<usize>,
-    /// For Java files: create this topic first. Others are created on first use, with one partition. Can be repeated.
-    #[arg(long = "topic", value_name = "NAME[:PARTITIONS[:REPLICAS]]", value_parser = parse_topic)]
+    #[arg(long = "topic", value_parser = parse_topic)]
     pub topics: Vec<NewTopic>,
-    /// Run the nodes as processes, with real sockets, files and time.
-    #[arg(long, conflicts_with = "bootstrap")]
+    #[arg(long)]
     pub real: bool,
-    /// Run the clients against an existing Kafka cluster.
-    #[arg(long, value_name = "HOST:PORT", value_parser = parse_bootstrap)]
+    #[arg(long, value_parser = parse_bootstrap)]
     pub bootstrap: Option<String>,
-    /// With --bootstrap: the shell command that injects a fault, e.g. 'kill=docker kill kafka-{node}'. Events: kill,
-    /// shutdown, power-cut, disk-lost, restart, pause, resume.
-    #[arg(long = "on", value_name = "EVENT=COMMAND", requires = "bootstrap", conflicts_with = "real")]
+    #[arg(long = "on")]
     pub on: Vec<String>,
-    /// Do not shorten long values and lists.
     #[arg(long)]
     pub full: bool,
-    /// Print the report as one JSON document.
     #[arg(long)]
     pub json: bool,
-    /// The language of errors and warnings.
-    #[arg(long, value_enum, default_value_t = Language::English)]
+    #[arg(long, value_enum)]
     pub lang: Language,
 }
 

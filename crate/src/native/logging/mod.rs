@@ -44,11 +44,9 @@ const NODE: &str = "steplog::node";
 
 #[derive(Debug, Clone, Copy, clap::Args)]
 pub(super) struct Options {
-    /// What to log on stderr; debug adds one line per request [default: RUST_LOG, or info]
-    #[arg(long, value_name = "LEVEL", ignore_case = true)]
+    #[arg(long, ignore_case = true)]
     log_level: Option<Level>,
-    /// The format of log lines.
-    #[arg(long, value_name = "FORMAT", ignore_case = true, default_value = "text")]
+    #[arg(long, ignore_case = true)]
     log_format: Format,
 }
 

@@ -5,24 +5,15 @@ import { existsSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { parseArgs } from "node:util";
 
-import {
-  ADDRESS_HELP,
-  ADDRESS_OPTIONS,
-  BROKERS_HELP,
-  CLUSTER_HELP,
-  CLUSTER_OPTIONS,
-  clusterOptions,
-  listenOptions,
-  portHelp,
-} from "../cluster-options.js";
-import { type Command, UsageError, integer, oneOf, parse } from "../command.js";
+import { clusterOptions, listenOptions } from "../cluster-options.js";
+import { type Command, UsageError, integer, oneOf } from "../command.js";
 import { interrupted } from "../interrupted.js";
+import { parse } from "../options.js";
 import { type Fault, KINDS, parseFault } from "./fault.js";
 import { discardJunit, saveJunit } from "./junit.js";
 import { runSweep } from "./runs.js";
 import type { Sweep } from "./settings.js";
 
-const DEFAULTS = { faults: "request", runs: "30", timeout: "60", idle: "2", reports: "steplog-sweep" };
 const FAILOVER_BROKERS = "3";
 /** The options that choose the runs or the output, and so are not needed to repeat a run. */
 const NOT_REPEATED = ["faults", "runs", "api", "only", "strict", "json", "junit"];
@@ -35,34 +26,9 @@ const INTERRUPTED = 130;
 const SIGNALS = "INT TERM HUP QUIT BREAK ABRT ALRM VTALRM PROF USR1 USR2 XCPU XFSZ TRAP SYS IO PWR STKFLT".split(" ");
 
 export const sweep: Command = {
-  usage: `Usage: steplog sweep [OPTIONS] -- <COMMAND>...
-
-Each run has a fresh cluster, whose addresses are in KAFKA_BOOTSTRAP_SERVERS. The first run has no fault, and must succeed.
+  usageSuffix: "-- <COMMAND>...",
+  notes: `Each run has a fresh cluster, whose addresses are in KAFKA_BOOTSTRAP_SERVERS. The first run has no fault, and must succeed.
 STEPLOG_INSTANCE is 0, or 1 in the second instance of a rebalance.
-
-Options:
-      --faults <KIND,…>                     Any of these [default: ${DEFAULTS.faults}]
-                                              request    Lose a request or its response, or respond with a retriable error
-                                              crash      Kill the command before or after a request takes effect, and start it again
-                                              reject     Refuse a record or a commit with an error that reaches the application
-                                              rebalance  Start a second instance of the command
-                                              failover   Crash a leader whose followers lag. It implies --brokers ${FAILOVER_BROKERS}
-      --setup <LINE>                        Run this through the shell before each run
-      --check <LINE>                        Run this through the shell after each run. Its exit code is then the verdict
-      --strict                              Also fail on harm in the run without a fault
-      --service                             The command never exits, so stop it when it is idle, and restart it after an error
-      --idle <SECONDS>                      How long that takes. With lag or without a group, 5 times as long [default: ${DEFAULTS.idle}]
-      --runs <N>                            The most runs with a fault [default: ${DEFAULTS.runs}]
-      --only <FAULT>                        Make only this run, e.g. "crash-after api=OffsetCommit skip=1"
-      --timeout <SECONDS>                   End a command this long after its start, and count it as failed [default: ${DEFAULTS.timeout}]
-      --api <NAME>                          Fail only requests of this API, e.g. Produce. Can be repeated
-      --reports <DIR>                       Where to save reports, which contain record values [default: ${DEFAULTS.reports}]
-      --json                                Print the result as JSON
-      --junit <FILE>                        Also write it as JUnit XML
-${BROKERS_HELP}
-${CLUSTER_HELP}
-${portHelp(0)}
-${ADDRESS_HELP}
 
 It prints each run that fails, and then exits with 1. So does an incomplete sweep.
 Without --check, a run fails if the command does, or if the fault causes a finding of harm or leaves work unfinished.`,
@@ -103,41 +69,20 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
   const end = args.indexOf("--");
   if (end === -1 || !args[end + 1])
     throw new UsageError("expected -- and then a command, e.g. steplog sweep -- node producer.js");
-  const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
-  const { values } = parse(args.slice(0, end), {
-    options: {
-      ...CLUSTER_OPTIONS,
-      ...ADDRESS_OPTIONS,
-      port: text,
-      brokers: text,
-      faults: { type: "string", multiple: true },
-      setup: text,
-      check: text,
-      service: flag,
-      strict: flag,
-      idle: text,
-      runs: text,
-      only: text,
-      timeout: text,
-      api: { type: "string", multiple: true },
-      reports: text,
-      json: flag,
-      junit: text,
-    },
-  });
-  const { runs, timeout, idle, reports, api = [], setup, check } = { ...DEFAULTS, ...values };
+  const { given, values } = parse("sweep", args.slice(0, end));
+  const { runs, timeout, idle, reports, api = [], setup, check } = values;
   if (existsSync(reports) && !statSync(reports).isDirectory())
     throw new UsageError(`--reports ${reports}: it is not a directory`);
   for (const [option, line] of Object.entries({ setup, check }))
     if (line?.trim() === "") throw new UsageError(`--${option} is empty: expected a command`);
   const only = values.only === undefined ? undefined : parseFault(values.only);
-  const names = (values.faults ?? [DEFAULTS.faults]).flatMap((list) => list.split(","));
+  const names = values.faults.flatMap((list) => list.split(","));
   const kinds = only ? [only.kind] : [...new Set(names.map((name) => oneOf("--faults", name.trim(), KINDS)))];
-  if (kinds.includes("failover")) values.brokers ??= FAILOVER_BROKERS;
-  const [cluster, command] = [clusterOptions(values), args.slice(end + 1)];
+  if (kinds.includes("failover")) given.brokers ??= FAILOVER_BROKERS;
+  const [cluster, command] = [clusterOptions(given), args.slice(end + 1)];
   if (kinds.includes("failover") && cluster.brokers < 2)
     throw new UsageError("a failover needs a follower: pass --brokers 2 or more");
-  const repeated = Object.entries(values).flatMap(([name, value]) =>
+  const repeated = Object.entries(given).flatMap(([name, value]) =>
     NOT_REPEATED.includes(name)
       ? []
       : [value].flat().flatMap((one) => (one === true ? `--${name}` : [`--${name}`, String(one)])),

@@ -11,13 +11,10 @@ use crate::native::experiment;
 
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// The lesson's name or path. The file is NAME.toml.
     name: String,
-    /// Copy this built-in lesson (see `steplog list`), with its narration in both languages.
-    #[arg(long, value_name = "LESSON")]
+    #[arg(long)]
     from: Option<String>,
-    /// The language of messages, and without --from, of the lesson.
-    #[arg(long, value_enum, default_value_t = Language::English)]
+    #[arg(long, value_enum)]
     lang: Language,
 }
 

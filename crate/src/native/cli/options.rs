@@ -1,0 +1,125 @@
+//! Applies the table of options, which [`crate::commands`] describes, to the parser.
+//!
+//! The fields of a shared command's `Arguments` only give each option a type.
+
+use std::sync::LazyLock;
+
+use clap::{Arg, Command};
+use serde::Deserialize;
+use serde_json::Value;
+
+static TABLE: LazyLock<Value> =
+    LazyLock::new(|| serde_json::from_str(include_str!("../../commands/options.json")).expect("options.json is valid"));
+
+/// An option or an argument in the table.
+#[derive(Clone, Copy)]
+struct Entry {
+    own: &'static Value,
+    common: &'static Value,
+}
+
+impl Entry {
+    fn of(command: &'static Value, name: &str) -> Entry {
+        Entry {
+            own: command["arguments"].get(name).unwrap_or(&command["options"][name]),
+            common: &TABLE["common"][name],
+        }
+    }
+
+    fn get<T: Deserialize<'static>>(self, key: &str) -> Option<T> {
+        let value = self.own.get(key).or(self.common.get(key))?;
+        Some(T::deserialize(value).expect("a key of options.json has its type"))
+    }
+
+    fn text(self, key: &str) -> Option<&'static str> {
+        self.get(key)
+    }
+
+    fn is(self, key: &str) -> bool {
+        self.get(key) == Some(true)
+    }
+
+    fn conflicts(self) -> Vec<&'static str> {
+        self.get("conflicts").unwrap_or_default()
+    }
+}
+
+fn table_of(command: &Command) -> &'static Value {
+    &TABLE["commands"][if command.get_name() == "server-start" { "broker" } else { command.get_name() }]
+}
+
+fn name_of(arg: &Arg) -> &str {
+    arg.get_long().unwrap_or(arg.get_id().as_str())
+}
+
+/// Completes every argument that has no help of its own. In a command of the binary alone, those are the common ones.
+pub fn apply(parser: Command) -> Command {
+    parser.mut_subcommands(|command| {
+        let bare = command.clone();
+        let command = command.args_override_self(!table_of(&bare).is_null());
+        command.mut_args(|arg| if arg.get_help().is_none() { complete(arg, &bare) } else { arg })
+    })
+}
+
+fn complete(mut arg: Arg, command: &Command) -> Arg {
+    let table = table_of(command);
+    let entry = Entry::of(table, name_of(&arg));
+    let Some(mut help) = entry.get::<String>("help") else { return arg };
+    let named = |name: &str| {
+        command
+            .get_arguments()
+            .find(|arg| name_of(arg) == name)
+            .expect("options.json refers to an argument of the command")
+    };
+    let mut conflicts = entry.conflicts();
+    if let Some(required) = entry.text("requires") {
+        // Clap does not ask for a required option that conflicts with a given one.
+        conflicts.extend(Entry::of(table, required).conflicts());
+        arg = arg.requires(named(required).get_id());
+        if let Some(long) = named(required).get_long() {
+            help = format!("With --{long}: {help}");
+        }
+    }
+    if entry.is("multiple") && !arg.is_positional() {
+        help += ". Can be repeated";
+    }
+    if let Some(value) = entry.text("value") {
+        arg = arg.value_name(value).default_value(entry.text("default")).hide_possible_values(value.contains('|'));
+    }
+    if let Some(implied) = entry.text("implied") {
+        arg = arg.num_args(0..=1).default_missing_value(implied);
+    }
+    let conflicts = conflicts.into_iter().map(|name| named(name).get_id());
+    arg.help(help).required(entry.is("required")).conflicts_with_all(conflicts)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use clap::{ArgAction, CommandFactory};
+
+    use super::*;
+    use crate::native::cli::Cli;
+
+    #[test]
+    fn a_shared_command_has_a_field_of_the_right_kind_for_each_entry_and_no_other() {
+        let (parser, mut compared) = (Cli::command(), Vec::new());
+        for command in parser.get_subcommands().filter(|command| !table_of(command).is_null()) {
+            let table = table_of(command);
+            let names = ["arguments", "options"].into_iter().flat_map(|key| table[key].as_object().unwrap().keys());
+            let declared: BTreeMap<_, _> = names
+                .map(|name| (name.as_str(), Entry::of(table, name)))
+                .filter(|(_, entry)| entry.text("only") != Some("npm"))
+                .map(|(name, entry)| (name, (entry.text("value").is_some(), entry.is("multiple"))))
+                .collect();
+            let visible = || command.get_arguments().filter(|arg| !arg.is_hide_set());
+            let kind = |action: &ArgAction| (action.takes_values(), matches!(action, ArgAction::Append));
+            assert_eq!(declared, visible().map(|arg| (name_of(arg), kind(arg.get_action()))).collect(), "{command}");
+            assert!(visible().all(|arg| arg.get_help().is_none()), "the help of {command} belongs in the table");
+            compared.push(command.get_name());
+        }
+        assert_eq!(compared, ["broker", "explain", "grade", "lab", "list", "new", "run", "server-start"]);
+        apply(parser).debug_assert();
+    }
+}
