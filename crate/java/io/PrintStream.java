@@ -1,4 +1,4 @@
-// The standard streams, and the interfaces and exceptions of java.io. There are no files.
+// Only the standard streams. There are no files.
 package java.io;
 
 import java.util.Locale;
@@ -46,23 +46,4 @@ public class PrintStream implements Closeable {
     public PrintStream printf(Locale locale, String format, Object... args) { return format(format, args); }
     public void flush() {}
     public void close() { closed = true; }
-}
-
-public interface Serializable {}
-public interface Closeable extends AutoCloseable { void close() throws IOException; }
-
-public class IOException extends Exception {
-    public IOException() {}
-    public IOException(String message) { super(message); }
-    public IOException(String message, Throwable cause) { super(message, cause); }
-    public IOException(Throwable cause) { super(cause); }
-}
-public class UnsupportedEncodingException extends IOException {
-    public UnsupportedEncodingException() {}
-    public UnsupportedEncodingException(String message) { super(message); }
-}
-public class UncheckedIOException extends RuntimeException {
-    public UncheckedIOException(IOException cause) { super(cause); }
-    public UncheckedIOException(String message, IOException cause) { super(message, cause); }
-    public IOException getCause() { return (IOException) super.getCause(); }
 }

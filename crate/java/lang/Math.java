@@ -1,4 +1,3 @@
-// Math.
 package java.lang;
 
 import java.util.concurrent.ThreadLocalRandom;

@@ -1,4 +1,4 @@
-// String. Its characters are in the interpreter, and `new String(…)` is compiled to `create(…)`.
+// Its characters are in the interpreter, and `new String(…)` is compiled to `create(…)`.
 package java.lang;
 
 import java.io.*;

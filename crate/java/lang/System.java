@@ -1,4 +1,4 @@
-// System and Runtime. A program has no environment variables, and only the properties that it sets.
+// A program has no environment variables, and only the properties that it sets.
 package java.lang;
 
 import java.io.PrintStream;
@@ -53,21 +53,4 @@ public final class System {
         }
         return key;
     }
-}
-
-public class Runtime {
-    private static final Runtime INSTANCE = new Runtime();
-
-    private Runtime() {}
-    public static Runtime getRuntime() { return INSTANCE; }
-    public void addShutdownHook(Thread hook) {
-        List<Thread> hooks = Launcher.hooks();
-        if (hook.isAlive()) throw new IllegalArgumentException("Hook already running");
-        if (hooks.contains(hook)) throw new IllegalArgumentException("Hook previously registered");
-        hooks.add(hook);
-    }
-    public boolean removeShutdownHook(Thread hook) { return Launcher.hooks().remove(hook); }
-    public void exit(int status) { Launcher.exit(status); }
-    public void halt(int status) { Vm.halt(status); }
-    public int availableProcessors() { return 4; }
 }

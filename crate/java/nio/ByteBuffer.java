@@ -1,4 +1,4 @@
-// ByteBuffer, always on the heap and writable.
+// It is always on the heap and writable.
 package java.nio;
 
 import java.util.*;
@@ -146,35 +146,4 @@ public final class ByteBuffer implements Comparable<ByteBuffer> {
     public String toString() {
         return "java.nio.HeapByteBuffer[pos=" + position + " lim=" + limit + " cap=" + capacity + "]";
     }
-}
-
-public final class ByteOrder {
-    public static final ByteOrder BIG_ENDIAN = new ByteOrder(), LITTLE_ENDIAN = new ByteOrder();
-
-    private ByteOrder() {}
-    public String toString() { return this == BIG_ENDIAN ? "BIG_ENDIAN" : "LITTLE_ENDIAN"; }
-}
-
-public class BufferUnderflowException extends RuntimeException {}
-public class BufferOverflowException extends RuntimeException {}
-public class InvalidMarkException extends IllegalStateException {}
-
-/** Only as the result of Charset.decode. */
-public final class CharBuffer implements CharSequence {
-    private final String text;
-
-    CharBuffer(String text) { this.text = text; }
-    public int length() { return text.length(); }
-    public char charAt(int index) {
-        if (index < 0 || index >= length()) throw new IndexOutOfBoundsException();
-        return text.charAt(index);
-    }
-    public CharBuffer subSequence(int start, int end) { return new CharBuffer(text.substring(start, end)); }
-    public boolean equals(Object other) { return other instanceof CharBuffer it && text.equals(it.text); }
-    public int hashCode() {
-        int hash = 1;
-        for (int i = length() - 1; i >= 0; i--) hash = 31 * hash + text.charAt(i);
-        return hash;
-    }
-    public String toString() { return text; }
 }

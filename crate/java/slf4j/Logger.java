@@ -1,25 +1,7 @@
-// Logger and LoggerFactory, which behave as slf4j-simple 1.7 does. Of its settings only defaultLogLevel is supported.
+// It behaves as slf4j-simple 1.7 does. Of its settings only defaultLogLevel is supported.
 package org.slf4j;
 
 import java.util.*;
-import steplog.Vm;
-
-public final class LoggerFactory {
-    private static final Map<String, Logger> LOGGERS = new HashMap<>();
-    static final String[] LEVELS = {"TRACE", "DEBUG", "INFO", "WARN", "ERROR", "OFF"};
-    static final int THRESHOLD = threshold("org.slf4j.simpleLogger.defaultLogLevel");
-
-    private LoggerFactory() {}
-    private static int threshold(String property) {
-        for (String key : System.Own.PROPERTIES.keySet()) {
-            if (key.startsWith("org.slf4j.") && !key.equals(property)) Vm.unsupported("the system property " + key);
-        }
-        for (int i = 0; i < LEVELS.length; i++) if (LEVELS[i].equalsIgnoreCase(System.getProperty(property))) return i;
-        return 2;
-    }
-    public static Logger getLogger(Class<?> type) { return getLogger(type.getName()); }
-    public static Logger getLogger(String name) { return LOGGERS.computeIfAbsent(name, key -> new Logger(key)); }
-}
 
 // As in slf4j-simple, a single argument is followed by a null, which a second placeholder prints.
 public final class Logger {
@@ -78,14 +60,4 @@ public final class Logger {
         String nested = Arrays.deepToString(new Object[] {arg});
         return nested.substring(1, nested.length() - 1);
     }
-}
-
-/** slf4j-simple discards the diagnostic context. */
-public final class MDC {
-    private MDC() {}
-    public static void put(String key, String value) { remove(key); }
-    public static void remove(String key) {
-        if (key == null) throw new IllegalArgumentException("key parameter cannot be null");
-    }
-    public static void clear() {}
 }

@@ -1,4 +1,3 @@
-// What editors and debuggers need of the library.
 package steplog;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -41,12 +40,3 @@ public final class Debugger {
         return data instanceof byte[] bytes ? "byte[" + bytes.length + "]" : String.valueOf(data);
     }
 }
-
-/**
- * Marks an interface's method that Kafka has removed. A call of it is a compile error, whose correction is the value,
- * with $1 for the first argument.
- */
-public @interface Removed { String value(); }
-
-/** Marks an overload that is declared only so that a call selects no other. A call of it is a compile error. */
-public @interface Unsupported {}

@@ -3,11 +3,6 @@ package steplog;
 
 import java.util.*;
 
-public interface Main { void run(String[] args) throws Throwable; }
-
-/** Marks an interface whose implementations Vm.findPlugin and Vm.instantiate can create by name. */
-public @interface Plugin {}
-
 public final class Launcher {
     /** Live threads that are not daemons. */
     static int userThreads = 1;

@@ -12,7 +12,7 @@ public final class Vm {
     public static native int superclass(int type);
     /** The class of that name among those that instantiate can create, or -1. */
     public static native int findPlugin(String name);
-    /** For a program's own classes and the subtypes of a @Plugin type. Null without a constructor of no parameters. */
+    /** For a program's own classes and those in Plugins. Null without a constructor of no parameters. */
     public static native Object instantiate(int type) throws ReflectiveOperationException;
     public static native int identityHash(Object object);
     /** A shallow copy of an object or array. */

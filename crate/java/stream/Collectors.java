@@ -1,41 +1,8 @@
-// Collectors. Streams are sequential, so none needs a combiner.
+// Streams are sequential, so no collector needs a combiner.
 package java.util.stream;
 
 import java.util.*;
 import java.util.function.*;
-
-public final class Collector<T, A, R> {
-    final Supplier<A> supplier;
-    final BiConsumer<A, T> adder;
-    final Function<A, R> finisher;
-
-    Collector(Supplier<A> s, BiConsumer<A, T> a, Function<A, R> f) { supplier = s; adder = a; finisher = f; }
-    static <T, A> Collector<T, A, A> into(Supplier<A> s, BiConsumer<A, T> a) { return new Collector<>(s, a, r -> r); }
-    static <T, U, R> Collector<T, ?, R> folding(U start, BiFunction<U, ? super T, U> f, Function<U, R> finisher) {
-        return new Collector<T, Object[], R>(
-            () -> new Object[] {start}, (r, e) -> r[0] = f.apply((U) r[0], e), r -> finisher.apply((U) r[0]));
-    }
-}
-
-/** Kahan's compensated sum, which Java uses too. */
-final class DoubleSum {
-    private double sum, error, plainSum, count;
-
-    static <T> Collector<T, ?, Double> of(ToDoubleFunction<? super T> f, Function<DoubleSum, Double> finisher) {
-        return new Collector<T, DoubleSum, Double>(DoubleSum::new, (r, e) -> r.add(f.applyAsDouble(e)), finisher);
-    }
-    static <T> Collector<T, ?, Double> mean(ToDoubleFunction<? super T> f, Double ifEmpty) {
-        return DoubleSum.<T>of(f, r -> r.count == 0 ? ifEmpty : Double.valueOf(r.total() / r.count));
-    }
-    double total() { return Double.isNaN(sum - error) && Double.isInfinite(plainSum) ? plainSum : sum - error; }
-    private void add(double value) {
-        double corrected = value - error, before = sum;
-        sum += corrected;
-        error = sum - before - corrected;
-        plainSum += value;
-        count++;
-    }
-}
 
 public final class Collectors {
     private Collectors() {}

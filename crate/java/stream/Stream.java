@@ -5,22 +5,6 @@ package java.util.stream;
 import java.util.*;
 import java.util.function.*;
 
-public final class StreamSupport {
-    private StreamSupport() {}
-    public static <T> Stream<T> stream(Spliterator<T> source, boolean parallel) {
-        if (parallel) steplog.Vm.unsupported("a parallel stream");
-        Stream<T> stream = new Stream<>();
-        stream.source = source;
-        if (source instanceof Traversal<T> t) {
-            stream.size = t.size;
-            stream.isSorted = t.source instanceof SortedSet<?> set && set.comparator() == null;
-        }
-        return stream;
-    }
-    @steplog.Unsupported
-    public static native <T> Stream<T> stream(Supplier<? extends Spliterator<T>> f, int flags, boolean parallel);
-}
-
 public final class Stream<T> implements AutoCloseable {
     /** Only the first stage has it. */
     Spliterator<T> source;

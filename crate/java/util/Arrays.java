@@ -1,5 +1,5 @@
-// Arrays. The overloads for primitive types share one implementation, which boxes the elements.
-// A record's bytes can be many, so byte[] has its own equals and hashCode.
+// The overloads for primitive types share one implementation, which boxes the elements. A record's bytes can be many,
+// so byte[] has its own equals and hashCode.
 package java.util;
 
 import java.util.function.*;

@@ -1,4 +1,4 @@
-// Base64, with the basic and the URL alphabet.
+// It has the basic and the URL alphabet.
 package java.util;
 
 import java.nio.ByteBuffer;

@@ -1,4 +1,3 @@
-// The static methods of Collections.
 package java.util;
 
 import java.util.function.*;

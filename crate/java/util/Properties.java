@@ -1,12 +1,7 @@
-// Properties, which iterates as the ConcurrentHashMap inside it does. Hashtable exists only as its superclass.
+// It iterates as the ConcurrentHashMap inside it does.
 package java.util;
 
 import java.util.concurrent.ConcurrentHashMap;
-
-public class Hashtable<K, V> extends MapView<K, V> {
-    Hashtable(Map<K, V> map, Guard guard) { super(map, guard); }
-    public boolean contains(Object value) { return containsValue(value); }
-}
 
 public class Properties extends Hashtable<Object, Object> {
     protected Properties defaults;

@@ -30,6 +30,7 @@ impl Bytecode {
 
 /// The classes and functions of the library that the machine itself uses.
 #[derive(Debug, Clone, PartialEq, Eq)]
+#[cfg_attr(test, derive(Default))]
 pub(super) struct Known {
     pub string: u32,
     pub boolean: u32,

@@ -144,3 +144,71 @@ fn all<T>(first: usize, results: impl Iterator<Item = Result<T, SyntaxError>>) -
     }
     if errors.is_empty() { Ok(values) } else { Err(errors) }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::java::syntax::tree::ClassDeclaration;
+
+    fn library() -> Library {
+        let files = crate::java_library::files().unwrap();
+        Library::parse(files.iter().map(|(name, text)| (name.as_str(), text.as_str()))).unwrap()
+    }
+
+    #[test]
+    fn each_library_class_has_a_file_of_its_name_in_the_directory_of_its_package() {
+        let Library { names, units } = library();
+        assert!(!names.is_empty());
+        for (path, Unit { package, classes, .. }) in names.iter().zip(&units) {
+            let [class] = &classes[..] else { panic!("{path} must declare one top-level class") };
+            let full = format!("/{}/{}.java", package.replace('.', "/"), class.name);
+            assert!(path.contains('/') && full.ends_with(&format!("/{path}")), "{path} must be the end of {full}");
+        }
+    }
+
+    /// A program compiles only the methods that it reaches, so none would notice a missing import in another.
+    #[test]
+    fn the_whole_library_compiles() {
+        assert_eq!(library().compile(&[], &|_, _| Context::default()), Ok(None));
+    }
+
+    /// The order of the directories decides which one an error suggests, and a fragment imports.
+    #[test]
+    fn the_usual_class_comes_first_among_those_of_one_name() {
+        let library = library();
+        assert_eq!(library.packages_with("TimeoutException").next(), Some("java.util.concurrent"));
+        for name in ["Consumer", "InvalidOffsetException", "OffsetOutOfRangeException"] {
+            assert_eq!(library.packages_with(name).next(), Some("org.apache.kafka.clients.consumer"), "{name}");
+        }
+    }
+
+    fn compile(library: &Library, statements: &str) -> Bytecode {
+        let customs: Customs<'_> = &|_, _| Context { is_fragment: true, ..Context::default() };
+        library.compile(&[Source::new("Main.java".into(), statements, "")], customs).unwrap().unwrap()
+    }
+
+    #[test]
+    fn every_implementation_of_a_plugin_interface_is_a_listed_plugin() {
+        let library = library();
+        let code = compile(&library, "new KafkaProducer<String, String>(new Properties());");
+        let listed: Vec<_> =
+            code.classes.iter().filter(|one| one.factory.is_some()).map(|one| &*one.simple_name).collect();
+        assert!(listed.contains(&"Serializer"));
+        for ClassDeclaration { name, superclass, interfaces, .. } in library.units.iter().flat_map(|unit| &unit.classes)
+        {
+            let is_plugin = superclass.iter().chain(interfaces).any(|base| listed.iter().any(|plugin| base.is(plugin)));
+            assert!(!is_plugin || listed.contains(&&**name), "add {name} to steplog/Plugins.java");
+        }
+    }
+
+    #[test]
+    fn overloaded_and_conflicting_methods_give_valid_code() {
+        let program = "class Items extends ArrayList<String> { Iterator<String> iterator(int from) { return null; } }
+            for (String item : new Items()) {}
+            interface Default { default int compareTo(String other) { return 0; } }
+            interface Conflict<T> extends Default, Comparable<String>, Runnable {}
+            Comparable<String> lambda = (Conflict<Long>) () -> {};
+            lambda.compareTo(null);";
+        assert_eq!(crate::java::verifier::verify(&compile(&library(), program)), Ok(()));
+    }
+}

@@ -2,6 +2,8 @@
 //!
 //! The class library is Java source in `crate/java`, which is compiled with each program. This module knows nothing of
 //! Kafka or the simulator: native methods outside `steplog.Vm` go to a [`Host`].
+//!
+//! "JLS" in a comment is the Java Language Specification, Java SE 17 Edition.
 
 mod arithmetic;
 mod bytecode;
@@ -13,6 +15,8 @@ mod driver;
 mod fragment;
 mod machine;
 mod syntax;
+#[cfg(any(test, debug_assertions))]
+mod verifier;
 
 use serde::{Deserialize, Serialize};
 

@@ -111,6 +111,7 @@ impl Heap {
             self.objects.push(object);
             return Value::Object(self.objects.len() as u32 - 1);
         };
+        debug_assert!(self.objects[index as usize].is_none(), "a live object is on the free list");
         self.objects[index as usize] = object;
         Value::Object(index)
     }
@@ -152,7 +153,7 @@ impl Heap {
 
     pub fn collect(&mut self, mut pending: Vec<Value>) -> Outcome<()> {
         let mut marked = vec![false; self.objects.len()];
-        self.bytes = 0;
+        let allocated = std::mem::take(&mut self.bytes);
         while let Some(value) = pending.pop() {
             let Value::Object(index) = value else { continue };
             if std::mem::replace(marked.get_mut(index as usize).ok_or(Fault::Invalid)?, true) {
@@ -164,6 +165,7 @@ impl Heap {
             }
             self.bytes += content.bytes();
         }
+        debug_assert!(self.bytes <= allocated, "an object has grown since its allocation");
         self.objects.truncate(marked.iter().rposition(|is_live| *is_live).map_or(0, |last| last + 1));
         self.free.clear();
         for (index, object) in self.objects.iter_mut().enumerate().rev().filter(|(index, _)| !marked[*index]) {
@@ -172,5 +174,46 @@ impl Heap {
         }
         self.live_bytes = self.bytes;
         if self.bytes > HEAP_BYTES_MAX { Err(Fault::OutOfMemory) } else { Ok(()) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn object(heap: &mut Heap, field: Value) -> Value {
+        heap.allocate(0, Content::Values(vec![field]))
+    }
+
+    #[test]
+    fn a_collection_keeps_what_is_reachable_and_frees_a_cycle() {
+        let mut heap = Heap::default();
+        let (cycle, leaf) = (object(&mut heap, Value::Null), object(&mut heap, Value::Int(7)));
+        heap.get_mut(cycle).unwrap().content.set(0, cycle).unwrap();
+        let (root, before) = (object(&mut heap, leaf), heap.bytes());
+        heap.collect(vec![root, root]).unwrap();
+        assert_eq!(heap.get(leaf).unwrap().content.get(0), Some(Value::Int(7)));
+        assert!(matches!(heap.get(cycle), Err(Fault::Invalid)));
+        assert_eq!(heap.bytes(), before / 3 * 2);
+        assert_eq!(object(&mut heap, Value::Null), cycle, "its slot is used again");
+    }
+
+    #[test]
+    fn only_live_objects_count_against_the_limit() {
+        let mut heap = Heap::default();
+        let large = heap.allocate(0, Content::Bytes(vec![0; HEAP_BYTES_MAX]));
+        assert!(heap.needs_collection());
+        assert!(matches!(heap.collect(vec![large]), Err(Fault::OutOfMemory)));
+        assert!(heap.collect(Vec::new()).is_ok() && !heap.needs_collection());
+        assert!(matches!(Content::array(Element::Class(0), i32::MAX as usize), Err(Fault::OutOfMemory)));
+    }
+
+    #[test]
+    fn bytes_are_signed_and_chars_are_not() {
+        for (of, expected) in [(Primitive::Byte, -1), (Primitive::Char, 65_535)] {
+            let mut array = Content::array(Element::Primitive(of), 1).unwrap();
+            array.set(0, Value::Int(-1)).unwrap();
+            assert_eq!((array.get(0), array.get(1)), (Some(Value::Int(expected)), None));
+        }
     }
 }

@@ -265,6 +265,15 @@ impl<'a> Slice<'a> {
 
     fn leave(&mut self) -> Outcome<()> {
         let (result, frame) = (self.pop()?, self.thread.frames.pop().ok_or(Fault::Invalid)?);
+        debug_assert_eq!(
+            self.thread.stack.len(),
+            frame.base as usize + usize::from(self.code.functions[frame.function as usize].locals),
+            "an instruction's effect on the stack is not the one that was verified"
+        );
+        debug_assert!(
+            self.thread.handlers.last().is_none_or(|handler| handler.frames as usize <= self.thread.frames.len()),
+            "a handler outlasts its frame"
+        );
         self.thread.stack.truncate(frame.base as usize);
         if !self.end_initializer(frame, Initialization::Done) {
             self.thread.stack.push(result);
@@ -283,6 +292,7 @@ impl<'a> Slice<'a> {
         for frame in self.thread.frames.split_off(self.thread.frames.len().min(frames as usize)) {
             self.end_initializer(frame, Initialization::Failed);
         }
+        debug_assert!(stack as usize <= self.thread.stack.len(), "operands from before a `try` are gone");
         self.thread.stack.truncate(stack as usize);
         self.thread.stack.push(exception);
         self.frame()?.next = target;
@@ -291,6 +301,7 @@ impl<'a> Slice<'a> {
 
     // --- classes and objects ---
 
+    /// Other threads wait for the initializer, but its own thread sees the class as it is so far (JLS 12.4.2).
     fn initialize(&mut self, class: u32) -> Outcome<()> {
         match *self.machine.initializations.get(class as usize).ok_or(Fault::Invalid)? {
             Initialization::Pending => {
@@ -313,10 +324,15 @@ impl<'a> Slice<'a> {
     /// Returns whether the frame is that of a static initializer.
     fn end_initializer(&mut self, frame: Frame, outcome: Initialization) -> bool {
         let class = self.code.functions.get(frame.function as usize).and_then(|function| function.initializes);
-        class
-            .and_then(|class| self.machine.initializations.get_mut(class as usize))
-            .map(|state| *state = outcome)
-            .is_some()
+        let Some(state) = class.and_then(|class| self.machine.initializations.get_mut(class as usize)) else {
+            return false;
+        };
+        debug_assert!(
+            matches!(*state, Initialization::Running(thread) if thread == self.number),
+            "a class is initialized once"
+        );
+        *state = outcome;
+        true
     }
 
     pub fn class(&self, class: u32) -> Outcome<&'a Class> {
@@ -347,6 +363,7 @@ impl<'a> Slice<'a> {
         object
     }
 
+    /// Equal literals are one object, which is the one that `intern` returns (JLS 3.10.5).
     fn literal(&mut self, index: usize) -> Outcome<Value> {
         if self.machine.literals.get(index) == Some(&Value::Null) {
             let string = self.string_of(self.code.strings.get(index).ok_or(Fault::Invalid)?.clone());
@@ -356,6 +373,7 @@ impl<'a> Slice<'a> {
     }
 
     pub fn new_array(&mut self, class: u32, lengths: &[Value]) -> Outcome<Value> {
+        // Every length is checked first, so `new int[0][-1]` throws (JLS 15.10.2).
         if let Some(negative) = lengths.iter().find(|length| matches!(length, Value::Int(..0))) {
             return Err(Fault::Raise(self.code.known.negative_size, vec![*negative]));
         }
@@ -386,6 +404,7 @@ impl<'a> Slice<'a> {
     fn put_element(&mut self) -> Outcome<()> {
         let (value, index, array) = (self.pop()?, self.pop()?, self.pop()?);
         let index = self.checked_index(array, index)?;
+        // An `Object[]` may be a `String[]`, so a store is checked when it runs (JLS 10.5).
         if let Some(Element::Class(element)) = self.class(self.machine.heap.get(array)?.class)?.element
             && let Some(actual) = self.class_unless_assignable(value, element)?
         {

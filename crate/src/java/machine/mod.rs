@@ -194,6 +194,8 @@ impl Machine {
         let number = self.next_thread(now.us)?;
         let code = Arc::clone(&self.code);
         let mut thread = std::mem::take(&mut self.threads[number]);
+        debug_assert!(!thread.frames.is_empty(), "a thread that has ended is scheduled");
+        debug_assert!(thread.runs_at_us.is_some_and(|us| us <= now.us), "a thread runs before it is due");
         thread.is_parked = false;
         let mut slice = Slice::new(self, &code, &mut thread, number as u32, now, host);
         let mut outcome = slice.run();
@@ -288,6 +290,7 @@ impl Machine {
         let of_threads =
             self.threads.iter().chain([running]).flat_map(|thread| thread.stack.iter().chain(&thread.object));
         let searched = self.search.as_ref().map(|search| &search.string);
+        // The literals need no root of their own, since each is interned.
         let roots = of_threads.chain(&self.statics).chain(self.interned.values()).chain(searched);
         self.heap.collect(roots.copied().collect())
     }

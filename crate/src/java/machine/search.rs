@@ -45,3 +45,17 @@ impl Search {
         Some((bounds.collect(), groups.get(0)?.end() - previous))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn groups_are_counted_in_utf16_from_any_start() {
+        let mut search = Search::new(Value::Null, "😀a中ab".into());
+        let mut find = |from| search.find("a(b)?", from).unwrap().0;
+        assert_eq!(find(3), [4, 6, 5, 6].map(Value::Int));
+        assert_eq!(find(0), [2, 3, -1, -1].map(Value::Int));
+        assert!(find(5).is_empty());
+    }
+}

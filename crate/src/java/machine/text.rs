@@ -150,3 +150,18 @@ fn decode_utf8(mut bytes: &[u8]) -> String {
     }
     text
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn malformed_utf8_is_replaced_as_on_a_jvm() {
+        assert_eq!(decode_utf8(b"a\xed\xa0\x80b\xc0\x80c\xe4\xb8"), "a\u{fffd}b\u{fffd}\u{fffd}c\u{fffd}");
+    }
+
+    #[test]
+    fn a_change_of_case_may_lengthen_a_string_and_keeps_a_lone_surrogate() {
+        assert_eq!(change_case(&[0xdf, 0xd800, 0x61], true), [0x53, 0x53, 0xd800, 0x41]);
+    }
+}

@@ -137,6 +137,7 @@ impl Parser<'_> {
         if self.peek(0) == "{" {
             class.members.push(Member::Initializer { is_static: modifiers.is_static, body: self.block()? });
         } else if self.begins_class() {
+            // An interface's classes are implicitly static, and its fields static and final (JLS 9.5, 9.3).
             modifiers.is_static |= in_interface;
             class.members.push(Member::Class(self.class(modifiers)?));
         } else if self.peek(0) == &*class.name && self.peek(1) == "{" && class.kind == ClassKind::Record {
@@ -215,5 +216,31 @@ impl Parser<'_> {
                 .push(Variable { value: if self.eat("=") { Some(self.variable_value()?) } else { None }, ..variable });
         }
         Ok(variables)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::java::syntax::parse;
+
+    #[test]
+    fn implied_methods_are_added_unless_they_are_declared() {
+        for (source, expected) in [
+            ("class C {}", "<init>"),
+            ("class C { C(int x) {} }", "<init>"),
+            ("enum E { A }", "<init> values valueOf"),
+            ("record R(int x, int y) { R {} public int y() { return 0; } }", "<init> y x toString hashCode equals"),
+        ] {
+            let members = &parse(source, &[]).unwrap().classes[0].members;
+            let names =
+                members.iter().filter_map(|one| if let Member::Method(it) = one { Some(&*it.name) } else { None });
+            assert_eq!(names.collect::<Vec<_>>().join(" "), expected, "{source}");
+        }
+    }
+
+    #[test]
+    fn a_missing_token_is_reported_after_the_one_before_it() {
+        assert_eq!(parse("class C {\n  int x = 1\n}", &[]).unwrap_err().at, Position { line: 2, column: 12 });
     }
 }

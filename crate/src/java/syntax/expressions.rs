@@ -108,7 +108,7 @@ impl Parser<'_> {
         Ok(Expression { at, kind })
     }
 
-    /// `(a) - b` is a subtraction, unless `a` is a primitive type.
+    /// `(a) - b` is a subtraction, unless `a` is a primitive type (JLS 15.16).
     fn begins_cast(&self) -> bool {
         let Some(end) = (self.peek(0) == "(").then(|| self.after_type(self.next + 1)).flatten() else { return false };
         let operand = self.token(end + 1);
@@ -246,6 +246,7 @@ impl Parser<'_> {
             let statements = self.statements()?;
             let returns = std::mem::replace(&mut self.returns, outer);
             let has_break = self.tokens[start..self.next].iter().any(|token| token.text == "break");
+            // A body that cannot complete normally fits an interface with a result too (JLS 15.27.2).
             let never_ends =
                 !returns.without_value && statements.last().is_some_and(|last| never_ends(last, has_break));
             LambdaBody::Block { statements, has_result: returns.with_value || never_ends, is_void: !returns.with_value }
@@ -280,4 +281,64 @@ fn increment(target: Expression, symbol: &str, yields_old: bool) -> Kind {
     let operator = Some(if symbol == "++" { Operator::Add } else { Operator::Subtract });
     let one = Expression { at: target.at, kind: Kind::Constant(Constant::Number(Primitive::Int, Value::Int(1))) };
     Kind::Assign { operator, target: target.into(), value: one.into(), yields_old }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parse(source: &str) -> Parsed<Expression> {
+        Parser::new(source, 1)?.expression()
+    }
+
+    /// The operands of each node in brackets, without the operators.
+    fn grouping(expression: &Expression) -> String {
+        let operands: Vec<&Expression> = match &expression.kind {
+            Kind::Name(name) => return name.to_string(),
+            Kind::Cast(_, operand) => return format!("cast {}", grouping(operand)),
+            Kind::Unary(_, operand) | Kind::InstanceOf(operand, ..) => vec![operand],
+            Kind::Binary(_, left, right) | Kind::ShortCircuit { left, right, .. } => vec![left, right],
+            Kind::Assign { target, value, .. } => vec![target, value],
+            Kind::Conditional(parts) => parts.iter().collect(),
+            other => panic!("{other:?}"),
+        };
+        format!("[{}]", operands.into_iter().map(grouping).collect::<Vec<_>>().join(" "))
+    }
+
+    #[test]
+    fn operators_and_casts_group_as_in_javac() {
+        for (source, expected) in [
+            ("a - b - c * d", "[[a b] [c d]]"),
+            ("a = b >>>= c", "[a [b c]]"),
+            ("a || b && c & d == e", "[a [b [c [d e]]]]"),
+            ("a < b >> c + d", "[a [b [c d]]]"),
+            ("a ? b : c ? d : e", "[a b [c d e]]"),
+            ("a == b instanceof C", "[a [b]]"),
+            ("(a) - b", "[a b]"),
+            ("(int) - b", "cast [b]"),
+            ("(A<B<C>>) a + b", "[cast a b]"),
+        ] {
+            assert_eq!(grouping(&parse(source).unwrap()), expected, "{source}");
+        }
+    }
+
+    #[test]
+    fn a_lambda_that_never_completes_fits_with_and_without_a_result() {
+        for (body, expected) in [
+            ("", (false, true)),
+            ("return 1;", (true, false)),
+            ("while (true) {}", (true, true)),
+            ("while (true) break;", (false, true)),
+        ] {
+            let Kind::Lambda(lambda) = parse(&format!("() -> {{ {body} }}")).unwrap().kind else { panic!("{body}") };
+            let LambdaBody::Block { has_result, is_void, .. } = lambda.body else { panic!("{body}") };
+            assert_eq!((has_result, is_void), expected, "{body}");
+        }
+    }
+
+    #[test]
+    fn a_long_chain_counts_as_deep() {
+        assert!(parse(&["a"; 100].join("+")).is_ok());
+        assert!(parse(&["a"; 200].join("+")).is_err());
+    }
 }

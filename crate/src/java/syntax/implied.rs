@@ -39,6 +39,7 @@ pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable],
             method.is_variadic = is_variadic;
         }
     }
+    // Any constructor replaces a class's default one (JLS 8.8.9), but a record keeps its canonical one (JLS 8.10.4).
     if !declared(class, CONSTRUCTOR).any(|method| !is_record || is_canonical(method)) {
         let constructor = canonical_constructor(class.at, implied(false), components, Vec::new());
         class.members.push(Member::Method(MethodDeclaration { is_variadic, ..constructor }));
@@ -65,7 +66,7 @@ pub(super) fn add_constant(
     class.members.push(Member::Field(Variable { at, modifiers, declared: Some(own), name, value }));
 }
 
-/// It runs `body`, and then assigns each component.
+/// It runs `body`, and then assigns each component, so a compact constructor can change them (JLS 8.10.4.2).
 pub(super) fn canonical_constructor(
     at: Position,
     modifiers: Modifiers,
@@ -140,6 +141,7 @@ impl Builder {
         for (index, Variable { name, declared, .. }) in components.iter().enumerate() {
             methods.extend(declared.clone().map(|declared| self.method(false, declared, name, None, self.name(name))));
             text = add(text, add(self.text(&format!("{}{name}=", if index > 0 { ", " } else { "" })), self.name(name)));
+            // Java leaves a record's hash unspecified. This is OpenJDK's, on which the order of a `HashMap` depends.
             let scaled = self.of(ExpressionKind::Binary(Operator::Multiply, hash.into(), number(31).into()));
             hash = add(scaled, self.call(objects(), "hashCode", vec![self.name(name)]));
             let right =

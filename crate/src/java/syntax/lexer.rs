@@ -139,6 +139,7 @@ fn integer(text: &str, is_negated: bool) -> Option<Constant> {
         [b'0', _, ..] => (&text[1..], 8),
         _ => (text, 10),
     };
+    // In the other radixes a literal may set the sign bit: `0xFFFFFFFF` is -1.
     let limit = if radix == 10 { (1 << (bits - 1)) + u128::from(is_negated) } else { 1 << bits };
     let number = u128::from_str_radix(digits, radix).ok().filter(|number| *number < limit)?;
     Some(match bits {
@@ -174,10 +175,12 @@ fn text_block(rest: &str) -> Result<(usize, Constant), Message> {
     let (_, content) =
         rest[3..3 + end].split_once('\n').filter(|(first, _)| first.trim().is_empty()).ok_or_else(unclosed)?;
     let lines: Vec<&str> = content.split('\n').collect();
+    // The line of the closing quotes counts for the indentation even if it is blank (JLS 3.10.6).
     let significant =
         lines.iter().enumerate().filter(|(index, line)| index + 1 == lines.len() || !line.trim().is_empty());
     let indent = significant.map(|(_, line)| line.len() - line.trim_ascii_start().len()).min().unwrap_or(0);
     let lines: Vec<&str> = lines.iter().map(|line| line.get(indent..).unwrap_or("").trim_ascii_end()).collect();
+    // Escapes come last, so `\s` keeps a space at the end of a line.
     Ok((end + 6, Constant::Text(unescape(&lines.join("\n"))?)))
 }
 
@@ -194,6 +197,7 @@ fn unescape(mut text: &str) -> Result<Vec<u16>, Message> {
                 let digits = escape.get(start..start + 4).filter(|digits| !digits.starts_with('+'));
                 (start + 4, Some(digits.and_then(|digits| u16::from_str_radix(digits, 16).ok()).ok_or_else(invalid)?))
             }
+            // The largest is `\377`, so `\477` is two characters.
             '0'..='7' => {
                 let length = escape
                     .bytes()
@@ -209,4 +213,57 @@ fn unescape(mut text: &str) -> Result<Vec<u16>, Message> {
     }
     units.extend(text.encode_utf16());
     Ok(units)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn literal(source: &str) -> Option<Constant> {
+        let mut tokens = tokens(source, 1).ok()?.into_iter();
+        tokens.find_map(|token| if let TokenKind::Constant(constant) = token.kind { Some(constant) } else { None })
+    }
+
+    #[test]
+    fn the_longest_symbol_wins_except_for_closing_angles() {
+        let texts: Vec<_> = tokens("a+++b<<=c>>d", 1).unwrap().iter().map(|token| token.text).collect();
+        assert_eq!(texts, ["a", "++", "+", "b", "<<=", "c", ">", ">", "d", ""]);
+    }
+
+    #[test]
+    fn columns_count_characters() {
+        assert_eq!(tokens("// a\n/* 中文 */ x", 1).unwrap()[0].at, Position { line: 2, column: 10 });
+    }
+
+    #[test]
+    fn a_number_has_the_type_and_radix_of_its_form() {
+        for (source, of, value) in [
+            ("010", Primitive::Int, Value::Int(8)),
+            ("0b1_01", Primitive::Int, Value::Int(5)),
+            ("0xFFFFFFFF", Primitive::Int, Value::Int(-1)),
+            ("0x1e+1", Primitive::Int, Value::Int(30)),
+            ("-2147483648", Primitive::Int, Value::Int(i32::MIN)),
+            ("2147483648L", Primitive::Long, Value::Long(1 << 31)),
+            ("010f", Primitive::Float, 10_f32.into()),
+            (".5e+1", Primitive::Double, 5.0.into()),
+        ] {
+            assert_eq!(literal(source), Some(Constant::Number(of, value)), "{source}");
+        }
+    }
+
+    #[test]
+    fn escapes_and_the_indentation_of_text_blocks_are_removed() {
+        for (source, text) in
+            [(r#""\101\477\uu0041\s\\""#, "A'7A \\"), ("\"\"\"\n   a \n    b\\\n  c\n  \"\"\"", " a\n  bc\n")]
+        {
+            assert_eq!(literal(source), Some(Constant::Text(text.encode_utf16().collect())), "{source}");
+        }
+    }
+
+    #[test]
+    fn a_malformed_literal_is_an_error() {
+        for source in ["2147483648", "0x100000000", "09", "1e39f", "''", "'ab'", r#""\d""#, "\"a\nb\"", r#""""a""""#] {
+            assert!(tokens(source, 1).is_err(), "{source}");
+        }
+    }
 }

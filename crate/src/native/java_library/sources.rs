@@ -3,17 +3,17 @@
 use std::path::Path;
 use std::{fs, io};
 
-/// The name and text of every `<directory>/<area>/<name>.java`, sorted by name.
+/// The relative path and text of every Java file below the directory, sorted by path.
 pub(super) fn read_directory(directory: &Path) -> io::Result<Vec<(String, String)>> {
     let mut sources = Vec::new();
-    for area in fs::read_dir(directory)? {
-        let area = area?;
-        for file in area.path().read_dir().into_iter().flatten() {
-            let file = file?;
-            let name = format!("{}/{}", area.file_name().to_string_lossy(), file.file_name().to_string_lossy());
-            if name.ends_with(".java") {
-                sources.push((name, fs::read_to_string(file.path())?));
-            }
+    for entry in fs::read_dir(directory)? {
+        let entry = entry?;
+        let name = entry.file_name().to_string_lossy().into_owned();
+        if entry.file_type()?.is_dir() {
+            let inner = read_directory(&entry.path())?;
+            sources.extend(inner.into_iter().map(|(path, text)| (format!("{name}/{path}"), text)));
+        } else if name.ends_with(".java") {
+            sources.push((name, fs::read_to_string(entry.path())?));
         }
     }
     sources.sort();

@@ -1,0 +1,3 @@
+package java.util.concurrent;
+
+public interface CompletionStage<T> { CompletableFuture<T> toCompletableFuture(); }

@@ -1,0 +1,19 @@
+package java.util.concurrent;
+
+import steplog.Threads;
+
+public class CountDownLatch {
+    private int count;
+
+    public CountDownLatch(int count) {
+        if (count < 0) throw new IllegalArgumentException("count < 0");
+        this.count = count;
+    }
+    public void countDown() { if (count > 0 && --count == 0) Threads.signal(); }
+    public long getCount() { return count; }
+    public void await() throws InterruptedException { Turnstile.await(() -> count == 0, -1); }
+    public boolean await(long timeout, TimeUnit unit) throws InterruptedException {
+        return Turnstile.await(() -> count == 0, unit.limit(timeout));
+    }
+    public String toString() { return super.toString() + "[Count = " + count + "]"; }
+}

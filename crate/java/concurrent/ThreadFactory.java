@@ -1,0 +1,3 @@
+package java.util.concurrent;
+
+public interface ThreadFactory { Thread newThread(Runnable task); }

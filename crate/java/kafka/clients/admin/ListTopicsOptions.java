@@ -1,0 +1,7 @@
+package org.apache.kafka.clients.admin;
+
+public class ListTopicsOptions extends AbstractOptions<ListTopicsOptions> {
+    private boolean listInternal;
+    public ListTopicsOptions listInternal(boolean listInternal) { this.listInternal = listInternal; return this; }
+    public boolean shouldListInternal() { return listInternal; }
+}

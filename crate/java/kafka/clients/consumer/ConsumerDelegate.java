@@ -1,0 +1,211 @@
+// What KafkaConsumer and KafkaShareConsumer share: the single-thread check, wakeup, callbacks and deserialization.
+package org.apache.kafka.clients.consumer;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.*;
+import java.util.function.Supplier;
+import org.apache.kafka.common.*;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.RecordDeserializationException;
+import org.apache.kafka.common.errors.RecordDeserializationException.DeserializationExceptionOrigin;
+import org.apache.kafka.common.errors.WakeupException;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.serialization.Deserializer;
+import steplog.*;
+
+final class ConsumerDelegate<K, V> {
+    private static int created;
+    private final String className;
+    final ClientConfig config;
+    Channel channel;
+    private Deserializer<K> keyDeserializer;
+    private Deserializer<V> valueDeserializer;
+    ConsumerRebalanceListener listener;
+    /** The application's callbacks that are due. They run in its next blocking call. */
+    final ArrayDeque<Runnable> callbacks = new ArrayDeque<>(), commitCallbacks = new ArrayDeque<>();
+    private Thread owner;
+    private int depth;
+    private boolean wakeup, closing, closed, hasPolled;
+    /** The classic consumer repeats an onPartitionsAssigned that has thrown, without partitions, in the next poll. */
+    private boolean repeatsAssigned;
+
+    ConsumerDelegate(String className, ClientConfig config) {
+        this.className = className;
+        this.config = config;
+        String id = config.get("client.id"), instance = config.get("group.instance.id");
+        if (id != null && !id.isEmpty()) return;
+        config.setClientId("consumer-" + config.get("group.id") + "-" + (instance != null ? instance : "" + ++created));
+    }
+    void open(Deserializer<K> forKey, Deserializer<V> forValue) {
+        keyDeserializer = forKey != null ? forKey : (Deserializer<K>) deserializer("key.deserializer", true);
+        valueDeserializer = forValue != null ? forValue : (Deserializer<V>) deserializer("value.deserializer", false);
+        channel = config.open(ConsumerConfig.class);
+    }
+    private Deserializer<?> deserializer(String key, boolean isKey) {
+        Deserializer<?> deserializer = config.plugin(key, Deserializer.class);
+        deserializer.configure(config.forPlugin(), isKey);
+        return deserializer;
+    }
+
+    boolean isClassic() { return !"consumer".equalsIgnoreCase(config.get("group.protocol")); }
+
+    /** Kafka refuses only calls that overlap. Threads may take turns, and a listener may call the consumer. */
+    private void acquire() {
+        Thread self = Thread.currentThread();
+        if (depth > 0 && owner != self) {
+            throw new ConcurrentModificationException(className + " is not safe for multi-threaded access. "
+                + "currentThread(name: " + self.getName() + ", id: " + self.getId() + ") otherThread(id: "
+                + owner.getId() + ")");
+        }
+        owner = self;
+        depth++;
+    }
+    <T> T locked(Supplier<T> action) {
+        acquire();
+        try {
+            if (closed) throw new IllegalStateException("This consumer has already been closed.");
+            return action.get();
+        } finally {
+            depth--;
+        }
+    }
+    /** For a command that returns at once. */
+    Object call(String command, Object... arguments) { return locked(() -> channel.call(command, arguments)); }
+    Object block(Duration timeout, String command, Object... arguments) {
+        return locked(() -> await(channel.start(timeout, command, arguments), true).result());
+    }
+    void wakeup() { wakeup = true; Threads.signal(); }
+    private boolean mustWake() { return wakeup && !closing || Thread.currentThread().isInterrupted(); }
+    private RuntimeException woken() {
+        if (!wakeup || closing) return new InterruptException(new InterruptedException());
+        wakeup = false;
+        return new WakeupException();
+    }
+
+    /** Runs callbacks and the listener meanwhile. Their exception ends the call, which may have a result by then. */
+    Call await(Call call, boolean isWakeable) {
+        RuntimeException thrown = null;
+        boolean isCancelled = false;
+        // While the classic consumer leaves, only its last automatic commit runs those of commitAsync.
+        boolean runsCommitCallbacks = isWakeable || !isClassic()
+            || closing && !"false".equalsIgnoreCase(config.get("enable.auto.commit"));
+        Supplier<ArrayDeque<Runnable>> due =
+            () -> callbacks.isEmpty() && runsCommitCallbacks ? commitCallbacks : callbacks;
+        while (true) {
+            boolean mayWake = isWakeable && !isCancelled, mayCall = thrown == null;
+            channel.awaitUninterruptibly(() ->
+                call.done || call.rebalance != null || mayCall && !due.get().isEmpty() || mayWake && mustWake());
+            if (mayCall && !due.get().isEmpty()) {
+                try { due.get().poll().run(); continue; } catch (RuntimeException e) { thrown = e; }
+            } else if (call.rebalance != null) {
+                Object[] rebalance = call.rebalance;
+                call.rebalance = null;
+                RuntimeException failure = runListener(rebalance[0], Wire.partitions(rebalance[1]));
+                if (failure != null) channel.post("wakeup", call.id);
+                if (thrown == null) thrown = failure;
+                channel.post("listenerReturned");
+                continue;
+            } else if (call.done) {
+                break;
+            }
+            channel.post("wakeup", call.id);
+            isCancelled = true;
+        }
+        if (thrown != null) throw thrown;
+        if (call.error != null && call.error[0].equals("WakeupException")) throw woken();
+        return call;
+    }
+    private RuntimeException runListener(Object event, List<TopicPartition> unsorted) {
+        Collection<TopicPartition> partitions = new TreeSet<TopicPartition>((a, b) ->
+            a.topic().equals(b.topic()) ? a.partition() - b.partition() : a.topic().compareTo(b.topic()));
+        partitions.addAll(unsorted);
+        repeatsAssigned = false;
+        try {
+            if (event.equals("Assigned")) listener.onPartitionsAssigned(partitions);
+            else if (event.equals("Revoked")) listener.onPartitionsRevoked(partitions);
+            else listener.onPartitionsLost(partitions);
+            return null;
+        } catch (RuntimeException e) {
+            repeatsAssigned = event.equals("Assigned") && isClassic();
+            boolean isPassedOn = e instanceof WakeupException || e instanceof InterruptException
+                || e instanceof KafkaException && event.equals("Assigned");
+            return isPassedOn ? e : new KafkaException("User rebalance callback throws an error", e);
+        }
+    }
+
+    void subscribe(Collection<String> topics, ConsumerRebalanceListener listener) {
+        if (topics == null) throw new IllegalArgumentException("Topic collection to subscribe to cannot be null");
+        subscribe("subscribe", Wire.each(topics, topic -> topic == null ? "" : topic), listener);
+    }
+    void subscribe(String command, Object to, ConsumerRebalanceListener listener) {
+        leave(command, to, listener != null);
+        this.listener = listener;
+    }
+    /** For a command that may revoke the partitions. */
+    void leave(String command, Object... arguments) {
+        locked(() -> await(channel.start(null, command, arguments), false).result());
+    }
+    Set<String> subscription() {
+        Set<String> topics = new HashSet<>();
+        for (Object topic : (Object[]) call("subscription")) topics.add((String) topic);
+        return Collections.unmodifiableSet(topics);
+    }
+    Call startPoll(Duration timeout) {
+        long millis = Channel.millis(timeout);
+        if (mustWake()) throw woken();
+        RuntimeException failure = repeatsAssigned && listener != null ? runListener("Assigned", List.of()) : null;
+        if (failure != null) throw failure;
+        hasPolled = true;
+        return channel.start(null, "poll", millis);
+    }
+
+    ConsumerRecord<K, V> deserialize(Object[] it) {
+        TopicPartition partition = Wire.partition(it[0]);
+        long offset = (Long) it[1], timestamp = (Long) it[2];
+        TimestampType type = (Boolean) it[3] ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME;
+        byte[] keyBytes = (byte[]) it[4], valueBytes = (byte[]) it[5];
+        Headers headers = Wire.headers(it[6]);
+        DeserializationExceptionOrigin origin = DeserializationExceptionOrigin.KEY;
+        try {
+            // Unlike a serializer, a deserializer is not called for null.
+            K key = keyBytes == null ? null : keyDeserializer.deserialize(partition.topic(), headers, wrap(keyBytes));
+            origin = DeserializationExceptionOrigin.VALUE;
+            V value = valueBytes == null ? null
+                : valueDeserializer.deserialize(partition.topic(), headers, wrap(valueBytes));
+            Optional<Short> count = Optional.ofNullable((Integer) it[8]).map(n -> n.shortValue());
+            return new ConsumerRecord<K, V>(partition.topic(), partition.partition(), offset, timestamp, type,
+                keyBytes == null ? -1 : keyBytes.length, valueBytes == null ? -1 : valueBytes.length, key, value,
+                headers, Optional.of((Integer) it[7]).filter(epoch -> epoch >= 0), count);
+        } catch (RuntimeException e) {
+            throw new RecordDeserializationException(origin, partition, offset, timestamp, type, slice(keyBytes),
+                slice(valueBytes), headers, "Error deserializing " + origin + " for partition " + partition
+                + " at offset " + offset + ". If needed, please seek past the record to continue consumption.", e);
+        }
+    }
+    /** Kafka's is a slice of the whole response, so `array()` is more than the value. */
+    private static ByteBuffer slice(byte[] bytes) {
+        int before = 61;
+        return bytes == null ? null : ByteBuffer.allocate(before + bytes.length).position(before).put(bytes).slice(before, bytes.length);
+    }
+    private static ByteBuffer wrap(byte[] bytes) { return bytes == null ? null : ByteBuffer.wrap(bytes); }
+
+    void close(Duration timeout, List<? extends AutoCloseable> interceptors, String client) {
+        if (timeout.toMillis() < 0) throw new IllegalArgumentException("The timeout cannot be negative.");
+        acquire();
+        Throwable failure = null;
+        try {
+            if (closing) return;
+            closing = true;
+            try { leave("close", timeout.toMillis()); } catch (RuntimeException e) { failure = e; }
+            if (failure == null && hasPolled && mustWake()) failure = woken();
+            closed = true;
+            for (AutoCloseable interceptor : interceptors) ClientConfig.close(null, interceptor);
+            failure = ClientConfig.close(failure, keyDeserializer, valueDeserializer);
+        } finally {
+            depth--;
+        }
+        ClientConfig.throwIfCloseFailed(failure, client);
+    }
+}

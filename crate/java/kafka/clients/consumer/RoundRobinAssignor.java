@@ -1,0 +1,4 @@
+// Only its name is used: the Rust consumer has the algorithm.
+package org.apache.kafka.clients.consumer;
+
+public final class RoundRobinAssignor { private RoundRobinAssignor() {} }

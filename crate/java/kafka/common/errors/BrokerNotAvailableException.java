@@ -1,0 +1,3 @@
+package org.apache.kafka.common.errors;
+
+public class BrokerNotAvailableException extends ApiException { BrokerNotAvailableException(String m) { super(m); } }

@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public class CoordinatorNotAvailableException extends RefreshRetriableException {
+    CoordinatorNotAvailableException(String m) { super(m); }
+}

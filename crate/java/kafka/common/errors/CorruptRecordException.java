@@ -1,0 +1,3 @@
+package org.apache.kafka.common.errors;
+
+public class CorruptRecordException extends RetriableException { CorruptRecordException(String m) { super(m); } }

@@ -1,0 +1,3 @@
+package org.apache.kafka.common.errors;
+
+public class DisconnectException extends RetriableException { DisconnectException(String m) { super(m); } }

@@ -1,0 +1,3 @@
+package org.apache.kafka.common.errors;
+
+public class GroupNotEmptyException extends ApiException { public GroupNotEmptyException(String m) { super(m); } }

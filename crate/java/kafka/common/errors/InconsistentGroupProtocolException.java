@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public class InconsistentGroupProtocolException extends ApiException {
+    InconsistentGroupProtocolException(String m) { super(m); }
+}

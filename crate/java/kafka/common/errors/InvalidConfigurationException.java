@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public class InvalidConfigurationException extends ApiException {
+    InvalidConfigurationException(String m) { super(m); }
+}

@@ -1,0 +1,3 @@
+package org.apache.kafka.common.errors;
+
+public class InvalidOffsetException extends ApiException { InvalidOffsetException(String m) { super(m); } }

@@ -1,0 +1,3 @@
+package org.apache.kafka.common.errors;
+
+public class InvalidPartitionsException extends ApiException { InvalidPartitionsException(String m) { super(m); } }

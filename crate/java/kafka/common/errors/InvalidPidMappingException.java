@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public class InvalidPidMappingException extends ApplicationRecoverableException {
+    public InvalidPidMappingException(String m) { super(m); }
+}

@@ -1,0 +1,3 @@
+package org.apache.kafka.common.errors;
+
+public class InvalidRegularExpression extends ApiException { public InvalidRegularExpression(String m) { super(m); } }

@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public class InvalidReplicationFactorException extends InvalidConfigurationException {
+    InvalidReplicationFactorException(String m) { super(m); }
+}

@@ -1,0 +1,3 @@
+package org.apache.kafka.common.errors;
+
+public class InvalidTimestampException extends ApiException { InvalidTimestampException(String m) { super(m); } }

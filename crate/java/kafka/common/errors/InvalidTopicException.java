@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public class InvalidTopicException extends InvalidConfigurationException {
+    InvalidTopicException(String m) { super(m); }
+}

@@ -1,0 +1,3 @@
+package org.apache.kafka.common.errors;
+
+public class InvalidTxnTimeoutException extends ApiException { InvalidTxnTimeoutException(String m) { super(m); } }

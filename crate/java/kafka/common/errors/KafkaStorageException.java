@@ -1,0 +1,3 @@
+package org.apache.kafka.common.errors;
+
+public class KafkaStorageException extends InvalidMetadataException { KafkaStorageException(String m) { super(m); } }

@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public class NotCoordinatorException extends RefreshRetriableException {
+    NotCoordinatorException(String m) { super(m); }
+}

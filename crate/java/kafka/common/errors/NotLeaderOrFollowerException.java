@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public class NotLeaderOrFollowerException extends InvalidMetadataException {
+    NotLeaderOrFollowerException(String m) { super(m); }
+}

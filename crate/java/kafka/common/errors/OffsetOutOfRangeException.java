@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public class OffsetOutOfRangeException extends InvalidOffsetException {
+    OffsetOutOfRangeException(String m) { super(m); }
+}

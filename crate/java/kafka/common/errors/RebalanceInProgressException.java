@@ -1,0 +1,3 @@
+package org.apache.kafka.common.errors;
+
+public class RebalanceInProgressException extends ApiException { RebalanceInProgressException(String m) { super(m); } }

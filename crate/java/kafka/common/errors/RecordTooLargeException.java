@@ -1,0 +1,3 @@
+package org.apache.kafka.common.errors;
+
+public class RecordTooLargeException extends ApiException { RecordTooLargeException(String m) { super(m); } }

@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public abstract class RefreshRetriableException extends RetriableException {
+    RefreshRetriableException(String m) { super(m); }
+}

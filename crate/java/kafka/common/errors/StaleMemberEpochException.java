@@ -1,0 +1,3 @@
+package org.apache.kafka.common.errors;
+
+public class StaleMemberEpochException extends ApiException { public StaleMemberEpochException(String m) { super(m); } }

@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public class TopicAuthorizationException extends AuthorizationException {
+    TopicAuthorizationException(String m) { super(m); }
+}

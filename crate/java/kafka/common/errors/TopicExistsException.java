@@ -1,0 +1,3 @@
+package org.apache.kafka.common.errors;
+
+public class TopicExistsException extends ApiException { TopicExistsException(String m) { super(m); } }

@@ -1,0 +1,3 @@
+package org.apache.kafka.common.errors;
+
+public class TransactionAbortedException extends ApiException { TransactionAbortedException(String m) { super(m); } }

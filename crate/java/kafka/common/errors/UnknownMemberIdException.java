@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public class UnknownMemberIdException extends ApplicationRecoverableException {
+    UnknownMemberIdException(String m) { super(m); }
+}

@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public class UnknownTopicOrPartitionException extends InvalidMetadataException {
+    UnknownTopicOrPartitionException(String m) { super(m); }
+}

@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public class UnsupportedVersionException extends InvalidConfigurationException {
+    UnsupportedVersionException(String m) { super(m); }
+}

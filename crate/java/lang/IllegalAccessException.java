@@ -1,0 +1,3 @@
+package java.lang;
+
+class IllegalAccessException extends ReflectiveOperationException { IllegalAccessException(String m) { super(m); } }

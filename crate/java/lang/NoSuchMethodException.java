@@ -1,0 +1,3 @@
+package java.lang;
+
+class NoSuchMethodException extends ReflectiveOperationException { NoSuchMethodException(String m) { super(m); } }

@@ -1,0 +1,50 @@
+// A client of the run. The other side is src/runner/java/kafka.
+package steplog;
+
+import java.time.Duration;
+import java.util.*;
+import java.util.function.*;
+
+public final class Channel {
+    private final long client;
+    private final Map<Long, Call> calls = new HashMap<>();
+
+    static native Object[] knownKeys(String kind);
+    static native Object[] fixedSettings();
+    static native Object[] validate(String kind, Object[] config);
+    private static native long create(String kind, Object[] config);
+    private static native long order(long client, Object timeoutMs, String command, Object[] arguments);
+    /** The call, kind and value of the next reply. After null, the next reply wakes this thread. */
+    private static native Object[] take(long client);
+
+    Channel(String kind, Object[] config) { client = create(kind, config); }
+
+    /** For a command without a reply. */
+    void post(String command, Object... arguments) { order(client, null, command, arguments); }
+    /** A null timeout is default.api.timeout.ms. */
+    Call start(Duration timeout, String command, Object... arguments) {
+        Call call = new Call();
+        call.id = order(client, timeout == null ? null : (Object) millis(timeout), command, arguments);
+        calls.put(call.id, call);
+        return call;
+    }
+    /** For a command that does not wait for the network. */
+    Object call(String command, Object... arguments) { return finish(start(null, command, arguments)).result(); }
+    Call finish(Call call) { awaitUninterruptibly(() -> call.done); return call; }
+    void await(BooleanSupplier done) throws InterruptedException { Threads.await(() -> receive(done), -1); }
+    void awaitUninterruptibly(BooleanSupplier done) { Threads.awaitUninterruptibly(() -> receive(done), -1); }
+
+    /** Whichever thread waits takes the replies for all threads. */
+    private boolean receive(BooleanSupplier done) {
+        for (Object[] reply; (reply = take(client)) != null; ) {
+            Call call = calls.get(reply[0]);
+            if (call != null && call.receive((String) reply[1], reply[2])) calls.remove(reply[0]);
+        }
+        return done.getAsBoolean();
+    }
+    static long millis(Duration timeout) {
+        long millis = timeout.toMillis();
+        if (millis < 0) throw new IllegalArgumentException("Invalid negative timeout " + millis);
+        return millis;
+    }
+}

@@ -1,0 +1,3 @@
+package steplog;
+
+public interface Main { void run(String[] args) throws Throwable; }

@@ -1,0 +1,3 @@
+package java.util.function;
+
+public interface DoubleConsumer { void accept(double value); }

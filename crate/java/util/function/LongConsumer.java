@@ -1,0 +1,3 @@
+package java.util.function;
+
+public interface LongConsumer { void accept(long value); }

@@ -1,0 +1,3 @@
+package java.util.function;
+
+public interface LongToIntFunction { int applyAsInt(long value); }

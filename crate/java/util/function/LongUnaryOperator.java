@@ -1,0 +1,3 @@
+package java.util.function;
+
+public interface LongUnaryOperator { long applyAsLong(long operand); }

@@ -1,0 +1,222 @@
+//! Pieces of code while a function is compiled, and their assembly into instructions.
+
+use crate::java::bytecode::{Function, Op, Value};
+use crate::java::compiler::symbols::{FieldId, Symbols};
+use crate::java::syntax::tree::{Name, Position};
+
+/// The target of jumps whose distance is not known yet. It is unique in its function.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Label(pub(super) usize);
+
+#[derive(Debug, Clone)]
+pub enum Step {
+    Op(Op),
+    /// A jump whose target an enclosing statement knows.
+    Exit(Exit),
+    /// The program reads a variable that was declared without a value.
+    Use(u16, Position, Name),
+    /// The message if the next instruction meets null.
+    NullMessage(String),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Exit {
+    target: Label,
+    /// Whether the value of a `yield` is on the stack.
+    has_value: bool,
+}
+
+impl Step {
+    pub fn exit(target: Label) -> Step {
+        Step::Exit(Exit { target, has_value: false })
+    }
+
+    pub fn exit_with_value(target: Label) -> Step {
+        Step::Exit(Exit { target, has_value: true })
+    }
+}
+
+/// Jumps are relative, so a piece can be moved and copied.
+#[derive(Debug, Clone, Default)]
+pub struct Code(Vec<Step>);
+
+/// Joins instructions, steps and other code.
+macro_rules! code {
+    ($($part:expr),* $(,)?) => { Code::default()$(.then($part))* };
+}
+pub(in crate::java::compiler) use code;
+
+impl From<Step> for Code {
+    fn from(step: Step) -> Code {
+        Code(vec![step])
+    }
+}
+
+impl From<Op> for Code {
+    fn from(op: Op) -> Code {
+        Step::Op(op).into()
+    }
+}
+
+impl<T: Into<Code>> From<Option<T>> for Code {
+    fn from(part: Option<T>) -> Code {
+        part.map_or_else(Code::default, T::into)
+    }
+}
+
+impl Code {
+    pub fn then(mut self, part: impl Into<Code>) -> Code {
+        self.push(part);
+        self
+    }
+
+    pub fn push(&mut self, part: impl Into<Code>) {
+        let Code(mut steps) = part.into();
+        if self.0.is_empty() { self.0 = steps } else { self.0.append(&mut steps) }
+    }
+
+    pub fn len(&self) -> i32 {
+        self.0.len() as i32
+    }
+
+    /// Reads each field from the value before it.
+    pub fn get_fields(self, symbols: &Symbols<'_>, path: &[FieldId]) -> Code {
+        path.iter().fold(self, |code, field| code.then(Op::GetField(symbols.slot(*field))))
+    }
+
+    /// After the code of a condition.
+    pub fn branch(then: Code, otherwise: Code) -> Code {
+        let skip = (otherwise.len() > 0).then_some(Op::Jump(otherwise.len()));
+        code![Op::JumpIf(false, then.len() + i32::from(skip.is_some())), then, skip, otherwise]
+    }
+
+    /// Makes the exits to `target` jump to its current end. Returns whether there are any.
+    pub fn link(&mut self, target: Label) -> bool {
+        let (to, mut is_used) = (self.len(), false);
+        for (index, step) in self.0.iter_mut().enumerate() {
+            if matches!(step, Step::Exit(exit) if exit.target == target) {
+                (*step, is_used) = (Step::Op(Op::Jump(to - index as i32 - 1)), true);
+            }
+        }
+        is_used
+    }
+
+    /// Runs `on_exit` when the code ends or is left, and `handler` with an exception on the stack. `slot` is a spare local.
+    pub fn guarded(mut self, on_exit: &Code, handler: Code, slot: u16) -> Code {
+        let (mut stubs, mut starts) = (Code::default(), Vec::<(Option<Exit>, i32)>::new());
+        let stubs_start = self.len() + on_exit.len() + 2;
+        for (index, step) in self.0.iter_mut().enumerate() {
+            let exit = match step {
+                Step::Exit(exit) => Some(*exit),
+                Step::Op(Op::Return) => None,
+                _ => continue,
+            };
+            let start = starts.iter().find(|(known, _)| *known == exit).map(|(_, start)| *start).unwrap_or_else(|| {
+                let (start, has_value) = (stubs.len(), exit.is_none_or(|exit| exit.has_value));
+                // The result is computed before `finally` runs, which may leave with another (JLS 14.20.2).
+                let (save, restore) = (has_value.then_some(Op::Store(slot)), has_value.then_some(Op::Load(slot)));
+                stubs.push(code![Op::EndTry, save, on_exit.clone(), restore, step.clone()]);
+                starts.push((exit, start));
+                start
+            });
+            *step = Step::Op(Op::Jump(stubs_start + start - index as i32 - 1));
+        }
+        let skip = Op::Jump(stubs.len() + handler.len());
+        code![Op::Try(stubs_start + stubs.len()), self, Op::EndTry, on_exit.clone(), skip, stubs, handler]
+    }
+
+    /// The work of [`Code::unassigned_use`], which makes a pass for each variable without a value.
+    pub fn analysis_steps(&self) -> usize {
+        let unset = self.0.iter().filter(|step| matches!(step, Step::Op(Op::Unset(_)))).count();
+        self.0.len().saturating_mul(1 + unset / 8)
+    }
+
+    /// The first use of a variable that some path reaches without assigning it. Following the jumps takes the place
+    /// of the rules for definite assignment (JLS 16).
+    pub fn unassigned_use(&self) -> Option<(Position, Name)> {
+        let declarations =
+            self.0.iter().enumerate().filter_map(|(index, step)| {
+                if let Step::Op(Op::Unset(slot)) = step { Some((index, *slot)) } else { None }
+            });
+        declarations.filter_map(|(start, slot)| self.use_before_store(start, slot)).min()
+    }
+
+    /// A path also carries the boolean on top of the stack, if that is known, so `a && b` is followed as Java does.
+    fn use_before_store(&self, start: usize, slot: u16) -> Option<(Position, Name)> {
+        let (mut seen, mut pending, mut first) = (vec![[false; 3]; self.0.len()], vec![(start, None::<bool>)], None);
+        while let Some((index, known)) = pending.pop() {
+            let Some(seen) = seen.get_mut(index) else { continue };
+            if std::mem::replace(&mut seen[known.map_or(2, usize::from)], true) {
+                continue;
+            }
+            let after = |offset: i32| (index + 1).wrapping_add_signed(offset as isize);
+            match &self.0[index] {
+                Step::Op(Op::Store(stored)) if *stored == slot => {}
+                Step::Op(Op::Return | Op::Throw) => {}
+                Step::Use(used, at, name) if *used == slot => {
+                    first = first.into_iter().chain([(*at, name.clone())]).min()
+                }
+                Step::Op(Op::Jump(offset)) => pending.push((after(*offset), known)),
+                Step::Op(Op::Try(offset)) => pending.extend([(after(*offset), None), (after(0), None)]),
+                Step::Op(op @ (Op::JumpIf(when, offset) | Op::ShortCircuit(when, offset))) => {
+                    let kept = matches!(op, Op::ShortCircuit(..)).then_some(*when);
+                    pending.extend((known != Some(!when)).then_some((after(*offset), kept)));
+                    pending.extend((known != Some(*when)).then_some((after(0), None)));
+                }
+                Step::Op(Op::Not) => pending.push((after(0), known.map(|value| !value))),
+                Step::Op(Op::Push(Value::Int(value))) => pending.push((after(0), Some(*value != 0))),
+                _ => pending.push((after(0), None)),
+            }
+        }
+        first
+    }
+
+    /// Leaves out the steps that are no instructions.
+    pub(super) fn assemble(self, function: &mut Function) {
+        debug_assert!(!self.0.iter().any(|step| matches!(step, Step::Exit(_))), "a jump was never linked");
+        let mut indexes = vec![0];
+        for step in &self.0 {
+            indexes.push(indexes[indexes.len() - 1] + i32::from(matches!(step, Step::Op(_))));
+        }
+        for (index, step) in self.0.into_iter().enumerate() {
+            match step {
+                Step::Op(mut op) => {
+                    if let Op::Jump(offset) | Op::JumpIf(_, offset) | Op::ShortCircuit(_, offset) | Op::Try(offset) =
+                        &mut op
+                    {
+                        *offset = indexes[(index + 1).wrapping_add_signed(*offset as isize)] - indexes[index + 1];
+                    }
+                    function.code.push(op);
+                }
+                Step::NullMessage(message) => function.null_messages.push((indexes[index] as u32, message)),
+                Step::Exit(_) | Step::Use(..) => {}
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_jump_does_not_count_the_steps_that_are_no_instructions() {
+        let mut code = code![Step::exit(Label(1)), Step::NullMessage("null".into()), Op::Throw];
+        assert!(!code.link(Label(2)) && code.link(Label(1)));
+        let mut function = Function::default();
+        code.assemble(&mut function);
+        assert_eq!(function.code, [Op::Jump(1), Op::Throw]);
+        assert_eq!(function.null_messages, [(1, "null".to_string())]);
+    }
+
+    /// `boolean x; if (a && (x = a)) use(x);` is valid, and is not with `||`.
+    #[test]
+    fn definite_assignment_follows_a_short_circuit() {
+        for is_or in [false, true] {
+            let condition = code![Op::Load(0), Op::ShortCircuit(is_or, 3), Op::Load(0), Op::Duplicate, Op::Store(1)];
+            let then = Step::Use(1, Position::default(), "x".into()).into();
+            let code = code![Op::Unset(1), condition, Code::branch(then, Code::default())];
+            assert_eq!(code.unassigned_use().is_some(), is_or);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+//! The slots, labels and debugging information of the function that is being compiled.
+
+use super::{Code, Emitter, Label, Step};
+use crate::java::INTERNAL_PACKAGE;
+use crate::java::bytecode::{Address, DebugVariable, Function, Line, Op, Origin};
+use crate::java::compiler::symbols::{ClassId, FieldId, Symbols, Type};
+use crate::java::syntax::tree::{CONSTRUCTOR, Name, Position};
+
+#[derive(Default)]
+pub struct Frame {
+    /// For stack traces.
+    method: Name,
+    this: Option<u16>,
+    /// Present if it has the user's lines. Later ones are set-up.
+    last_line: Option<u32>,
+    /// No slot is used twice.
+    slots: usize,
+    labels: usize,
+    shown: Vec<DebugVariable>,
+}
+
+impl Frame {
+    pub fn new(method: &str, has_this: bool, last_line: Option<u32>) -> Frame {
+        Frame {
+            method: method.into(),
+            this: has_this.then_some(0),
+            last_line,
+            slots: has_this.into(),
+            ..Frame::default()
+        }
+    }
+
+    /// For a lambda in this function. Its slots begin with its own object, its parameters and a copy of `this`.
+    pub fn lambda(&self, parameters: usize, has_this: bool) -> Frame {
+        let method = format!("lambda${}", self.method.trim_start_matches("lambda$").replace(CONSTRUCTOR, "new"));
+        let mut frame = Frame { slots: 1 + parameters, ..Frame::new(&method, false, self.last_line) };
+        frame.this = has_this.then(|| frame.slot());
+        frame
+    }
+
+    /// The slot of `this`, outside a static context.
+    pub fn this(&self) -> Option<u16> {
+        self.this
+    }
+
+    /// Reads a chain of fields from `this`.
+    pub fn load(&self, symbols: &Symbols<'_>, path: &[FieldId]) -> Code {
+        debug_assert!(self.this.is_some(), "a static context has no instance");
+        Code::from(self.this.map(Op::Load)).get_fields(symbols, path)
+    }
+
+    pub fn has_lines(&self) -> bool {
+        self.last_line.is_some()
+    }
+
+    /// The function is refused later if there are too many.
+    pub fn slot(&mut self) -> u16 {
+        self.slots += 1;
+        (self.slots - 1) as u16
+    }
+
+    pub fn label(&mut self) -> Label {
+        self.labels += 1;
+        Label(self.labels)
+    }
+
+    /// Returns its slot, and its index for a debugger. `previous` is that index of the last variable in scope.
+    pub fn add_variable(&mut self, name: &str, of: &Type, previous: Option<u16>) -> (u16, u16) {
+        let (slot, shown) = (self.slot(), self.shown.len() as u16);
+        let address = Address::Local { slot, previous };
+        self.shown.push(DebugVariable { name: name.into(), primitive: of.primitive(), address });
+        (slot, shown)
+    }
+
+    pub fn line(&self, at: Position, is_statement: bool, variable: Option<u16>) -> Option<Op> {
+        let is_visible = at.line <= self.last_line? && at.column > 0;
+        Some(Op::Line(Line { number: at.line, is_visible, is_statement, variable }))
+    }
+
+    /// `Cannot ACTION because "x" is null`, as a JVM says it for code with the names of its variables (JEP 358).
+    pub fn because_null(&self, described: &Option<String>, action: impl FnOnce() -> String) -> Option<Step> {
+        self.has_lines().then(|| {
+            let because = described.as_ref().map(|described| format!(" because {described} is null"));
+            Step::NullMessage(format!("Cannot {}{}", action(), because.unwrap_or_default()))
+        })
+    }
+
+    /// The function of `class` with this code. `None` if it has too many slots.
+    pub fn finish(
+        self,
+        symbols: &Symbols<'_>,
+        emitter: &mut Emitter,
+        class: Option<ClassId>,
+        parameters: usize,
+        code: Code,
+    ) -> Option<Function> {
+        let locals = u16::try_from(self.slots).ok()?;
+        let mut function = Function { parameters: parameters as u16, locals, ..Function::default() };
+        code.assemble(&mut function);
+        let Some(class) = class else { return Some(function) };
+        match emitter.file_of(symbols, class) {
+            Some(file) if self.has_lines() => {
+                function.origin = Some(Origin {
+                    source: file.source,
+                    file: file.name.clone(),
+                    class: emitter.class(symbols, &Type::raw(class)),
+                    method: self.method.to_string(),
+                    this: self.this,
+                    variables: self.shown,
+                })
+            }
+            None if symbols.package_of(class) != INTERNAL_PACKAGE => {
+                function.name = Some((symbols.text(&Type::raw(class)), self.method.to_string()))
+            }
+            _ => {}
+        }
+        Some(function)
+    }
+}

@@ -1,0 +1,319 @@
+//! The tables of the bytecode. A class or function gets its number when code first refers to it, and a function is
+//! compiled later, so the program includes only what it can reach.
+
+mod code;
+mod frame;
+
+pub(super) use self::code::{Code, Label, Step, code};
+pub(super) use self::frame::Frame;
+
+use super::symbols::{ClassId, Field, FieldId, MethodId, Symbols, Type};
+use super::{Checked, Error};
+use crate::java::bytecode::Class;
+use crate::java::bytecode::{Address, Bytecode, DebugVariable, Element, Function, Known, Native, Op, Value};
+use crate::java::syntax::tree::{Access, MethodDeclaration};
+use crate::java::{INTERNAL_PACKAGE, Source};
+use crate::ordered::BTreeMap;
+
+/// A function that is compiled on demand.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Body {
+    Method(MethodId),
+    /// The initializers of a class's instance fields, or of its static ones.
+    Initializers {
+        class: ClassId,
+        is_static: bool,
+    },
+    /// Creates an instance of a class that was named in a string.
+    Factory(ClassId),
+}
+
+/// A file of the program.
+pub struct File {
+    source: usize,
+    /// Without its directory, as in a stack trace.
+    name: String,
+    /// Later lines are set-up.
+    pub last_line: u32,
+}
+
+#[derive(Default)]
+pub struct Emitter {
+    files: Vec<File>,
+    functions: Vec<Function>,
+    /// The functions that have a number and no code yet.
+    pending: Vec<(Body, u32)>,
+    bodies: BTreeMap<Body, u32>,
+    /// Each with its erased type.
+    classes: Vec<(Type, Class)>,
+    class_numbers: BTreeMap<Type, u32>,
+    strings: BTreeMap<Vec<u16>, u32>,
+    statics: Vec<FieldId>,
+    host_methods: Vec<String>,
+    /// The classes that have instances, each with the function of a lambda and how many selectors it has been given.
+    instantiated: Vec<(ClassId, Option<u32>, usize)>,
+    selectors: Vec<MethodId>,
+}
+
+fn index_of<T: PartialEq>(items: &mut Vec<T>, item: T) -> u32 {
+    items.iter().position(|known| *known == item).unwrap_or_else(|| {
+        items.push(item);
+        items.len() - 1
+    }) as u32
+}
+
+fn initial_value(of: &Type) -> Value {
+    of.primitive().map_or(Value::Null, |primitive| primitive.zero())
+}
+
+impl Emitter {
+    pub fn new(sources: &[Source]) -> Emitter {
+        let file = |(source, file): (usize, &Source)| File {
+            source,
+            name: file.name.rsplit(['/', '\\']).next().unwrap_or_default().into(),
+            last_line: file.last_line(),
+        };
+        Emitter { files: sources.iter().enumerate().map(file).collect(), ..Emitter::default() }
+    }
+
+    /// `None` for a class of the library.
+    pub fn file_of(&self, symbols: &Symbols<'_>, class: ClassId) -> Option<&File> {
+        self.files.get(symbols.class(class).place.unit.checked_sub(symbols.main_unit())?)
+    }
+
+    pub fn function(&mut self, body: Body) -> u32 {
+        self.bodies.get(&body).copied().unwrap_or_else(|| {
+            let number = self.add_function(Function::default());
+            self.bodies.insert(body, number);
+            self.pending.push((body, number));
+            number
+        })
+    }
+
+    /// A function that the code so far can reach, and its number for [`Emitter::define`].
+    pub fn next_pending(&mut self, symbols: &Symbols<'_>) -> Option<(Body, u32)> {
+        if self.pending.is_empty() {
+            self.fill_method_tables(symbols);
+        }
+        self.pending.pop()
+    }
+
+    pub fn define(&mut self, number: u32, function: Function) {
+        debug_assert!(self.functions[number as usize].code.is_empty(), "a function is compiled once");
+        self.functions[number as usize] = function;
+    }
+
+    pub fn add_function(&mut self, function: Function) -> u32 {
+        self.functions.push(function);
+        self.functions.len() as u32 - 1
+    }
+
+    /// A function without locals of its own.
+    pub fn add_glue(&mut self, parameters: u16, code: Code) -> u32 {
+        let mut function = Function { parameters, locals: parameters, ..Function::default() };
+        code.then(Op::Return).assemble(&mut function);
+        self.add_function(function)
+    }
+
+    pub fn string(&mut self, text: &[u16]) -> u32 {
+        let next = self.strings.len() as u32;
+        *self.strings.entry(text.to_vec()).or_insert(next)
+    }
+
+    pub fn static_field(&mut self, field: FieldId) -> u32 {
+        index_of(&mut self.statics, field)
+    }
+
+    pub fn host_method(&mut self, name: &str) -> u32 {
+        index_of(&mut self.host_methods, name.to_string())
+    }
+
+    /// The number of a type's erasure.
+    pub fn class(&mut self, symbols: &Symbols<'_>, of: &Type) -> u32 {
+        let erased = symbols.erasure(of);
+        if let Some(number) = self.class_numbers.get(&erased) {
+            return *number;
+        }
+        let mut class = Class { name: symbols.text(&erased), simple_name: symbols.text(&erased), ..Class::default() };
+        match &erased {
+            Type::Class(id, _) => {
+                let declared = symbols.class(*id);
+                (class.name, class.simple_name) = (declared.name.clone(), declared.declaration.name.to_string());
+                class.superclass =
+                    declared.supertypes.first().filter(|_| !declared.is_interface()).map(|of| self.class(symbols, of));
+                let methods = declared.ancestors.iter().flat_map(|ancestor| &symbols.class(*ancestor).methods);
+                let has_text = methods.map(|method| symbols.method(*method)).any(|method| {
+                    (&*method.declaration.name, method.signature.parameters.len()) == ("toString", 0)
+                        && !(method.is_abstract() || method.owner == symbols.object_class())
+                });
+                class.label = (!has_text).then(|| symbols.text(&erased));
+                class.fields =
+                    symbols.instance_fields(*id).map(|field| initial_value(&symbols.field(field).declared)).collect();
+            }
+            Type::Array(element) => {
+                class.name = descriptor(symbols, &erased);
+                class.superclass = Some(self.class(symbols, &symbols.object()));
+                class.element = Some(
+                    element
+                        .primitive()
+                        .map_or_else(|| Element::Class(self.class(symbols, element)), Element::Primitive),
+                );
+            }
+            _ => {}
+        }
+        self.class_numbers.insert(erased.clone(), self.classes.len() as u32);
+        self.classes.push((erased, class));
+        self.classes.len() as u32 - 1
+    }
+
+    /// `lambda` implements the abstract method of a lambda's class.
+    pub fn instantiate(&mut self, symbols: &Symbols<'_>, class: ClassId, lambda: Option<u32>) -> u32 {
+        if self.instantiated.iter().all(|(known, ..)| *known != class) {
+            self.instantiated.push((class, lambda, 0));
+        }
+        self.class(symbols, &Type::raw(class))
+    }
+
+    /// Gives each class that has instances a function for each method that is called on one of its types.
+    fn fill_method_tables(&mut self, symbols: &Symbols<'_>) {
+        for index in 0..self.instantiated.len() {
+            let (class, lambda, done) = self.instantiated[index];
+            self.instantiated[index].2 = self.selectors.len();
+            for (selector, declared) in self.selectors.clone().into_iter().enumerate().skip(done) {
+                if !symbols.inherits(class, symbols.method(declared).owner) {
+                    continue;
+                }
+                let function =
+                    symbols.implementation(class, declared).map(|method| self.bridged(symbols, method, declared));
+                // Conflicts between inherited methods are not checked, so another abstract one may be left.
+                let arity = symbols.method(declared).signature.parameters.len() as u16 + 1;
+                let lambda = lambda.filter(|lambda| self.functions[*lambda as usize].parameters == arity);
+                let entry = function.or(lambda).map(|function| (selector as u32, function));
+                self.class_mut(symbols, class).methods.extend(entry);
+            }
+        }
+    }
+
+    /// A method that overrides a generic one first checks the types of its arguments (JLS 15.12.4.5).
+    fn bridged(&mut self, symbols: &Symbols<'_>, method: MethodId, declared: MethodId) -> u32 {
+        let function = self.function(Body::Method(method));
+        let [own, others] = [method, declared].map(|one| symbols.erased_parameters(&symbols.method(one).signature));
+        if own == others {
+            return function;
+        }
+        let mut code = code![Op::Load(0)];
+        for (slot, (own, other)) in (1..).zip(own.iter().zip(&others)) {
+            code.push(code![Op::Load(slot), (own != other).then(|| Op::Cast(self.class(symbols, own)))]);
+        }
+        self.add_glue(own.len() as u16 + 1, code.then(Op::Call(function)))
+    }
+
+    fn class_mut(&mut self, symbols: &Symbols<'_>, class: ClassId) -> &mut Class {
+        let number = self.class(symbols, &Type::raw(class));
+        &mut self.classes[number as usize].1
+    }
+
+    /// The instruction that calls a method. With `is_virtual`, the receiver's class chooses the code.
+    pub fn call(&mut self, symbols: &Symbols<'_>, id: MethodId, is_virtual: bool) -> Checked<Op> {
+        let method = symbols.method(id);
+        let (MethodDeclaration { modifiers, name, parameters, .. }, class) =
+            (method.declaration, symbols.class(method.owner).declaration);
+        if modifiers.is_native && symbols.package_of(method.owner) == INTERNAL_PACKAGE && &*class.name == "Vm" {
+            let native = Native::named(name).ok_or_else(|| Error::missing_in_library(name))?;
+            debug_assert_eq!(native.arguments(), parameters.len(), "the parameters of Vm.{name}");
+            // Kafka creates serializers and other plugins from class names in its configuration, so any may be needed.
+            if native == Native::FindPlugin {
+                for plugin in symbols.plugins()? {
+                    self.class_mut(symbols, plugin).factory = Some(self.function(Body::Factory(plugin)));
+                }
+            }
+            return Ok(Op::Native(native));
+        }
+        let is_final = modifiers.is_final || class.modifiers.is_final || modifiers.access == Access::Private;
+        Ok(match (modifiers.is_static, is_virtual && !is_final) {
+            (true, _) => Op::Call(self.function(Body::Method(id))),
+            (false, true) => {
+                Op::Invoke { selector: index_of(&mut self.selectors, id), arguments: parameters.len() as u16 + 1 }
+            }
+            (false, false) => Op::CallOn(self.function(Body::Method(id))),
+        })
+    }
+
+    /// The instruction that runs a class's static initializers, the first time.
+    pub fn initialize(&mut self, symbols: &Symbols<'_>, class: ClassId) -> Op {
+        self.class_mut(symbols, class).initializer = Some(self.function(Body::Initializers { class, is_static: true }));
+        Op::Initialize(self.class(symbols, &Type::raw(class)))
+    }
+
+    pub fn array_of(&mut self, symbols: &Symbols<'_>, element: &Type, items: Vec<Code>) -> Code {
+        let class = self.class(symbols, &Type::Array(element.clone().into()));
+        let mut code = code![Op::Push(Value::Int(items.len() as i32)), Op::NewArray { class, dimensions: 1 }];
+        for (index, item) in (0..).zip(items) {
+            code.push(code![Op::Duplicate, Op::Push(Value::Int(index)), item, Op::PutElement]);
+        }
+        code
+    }
+
+    /// Has a debugger show the instance fields that the program declares or captures, and these static ones.
+    pub fn show_fields(&mut self, symbols: &Symbols<'_>, class: ClassId, statics: &[(FieldId, Address)]) {
+        let fields = symbols.instance_fields(class).enumerate().map(|(slot, id)| (id, Address::Field(slot as u16)));
+        let shown = &mut self.class_mut(symbols, class).variables;
+        for (id, address) in fields.chain(statics.iter().copied()) {
+            let Field { owner, name, declared, .. } = symbols.field(id);
+            if !symbols.is_library_class(*owner) && &**name != "this" {
+                shown.push(DebugVariable { name: name.to_string(), primitive: declared.primitive(), address });
+            }
+        }
+    }
+
+    pub fn finish(mut self, symbols: &Symbols<'_>, known: Known, start: u32) -> Bytecode {
+        let object = self.class(symbols, &symbols.object());
+        let mut classes = Vec::new();
+        for (own, class) in &self.classes {
+            let supertypes = match own.class() {
+                Some(id) => symbols
+                    .class(id)
+                    .ancestors
+                    .iter()
+                    .filter_map(|id| self.class_numbers.get(&Type::raw(*id)))
+                    .copied()
+                    .collect(),
+                None => self
+                    .class_numbers
+                    .iter()
+                    .filter(|(other, _)| *other == own || (own.is_reference() && symbols.is_erased_subtype(own, other)))
+                    .map(|(_, number)| *number)
+                    .collect(),
+            };
+            // An array has the methods of `Object` (JLS 10.7).
+            let methods = &if class.element.is_some() { &self.classes[object as usize].1 } else { class }.methods;
+            let mut class = Class { supertypes, methods: methods.clone(), ..class.clone() };
+            class.supertypes.sort_unstable();
+            classes.push(class);
+        }
+        let mut strings = vec![Vec::new(); self.strings.len()];
+        self.strings.into_iter().for_each(|(text, number)| strings[number as usize] = text);
+        let statics = self.statics.iter().map(|field| initial_value(&symbols.field(*field).declared)).collect();
+        let code = Bytecode {
+            classes,
+            functions: self.functions,
+            strings,
+            statics,
+            host_methods: self.host_methods,
+            known,
+            start,
+        };
+        #[cfg(debug_assertions)]
+        assert_eq!(crate::java::verifier::verify(&code), Ok(()));
+        code
+    }
+}
+
+/// `[Ljava.lang.String;`
+fn descriptor(symbols: &Symbols<'_>, of: &Type) -> String {
+    match of {
+        Type::Array(element) => format!("[{}", descriptor(symbols, element)),
+        Type::Class(class, _) => format!("L{};", symbols.class(*class).name),
+        other => other.primitive().map_or('V', |primitive| b"ZBSCIJFD"[primitive as usize].into()).into(),
+    }
+}

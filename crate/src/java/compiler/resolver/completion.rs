@@ -1,0 +1,77 @@
+//! Lists the names that can stand at an editor's cursor.
+
+use super::Resolver;
+use crate::java::compiler::symbols::{ClassId, Symbols, Type};
+use crate::java::completion::{Completion, CompletionKind as Kind};
+use crate::java::syntax::tree::{Access, CONSTRUCTOR};
+
+impl Resolver {
+    /// The members of a type, which are the static ones if it comes with true, or else the names in scope.
+    pub fn names_at_cursor(&self, symbols: &Symbols<'_>, receiver: Option<(&Type, bool)>) -> Vec<Completion> {
+        let mut names = Vec::new();
+        let mut add = |label: &str, detail, kind| names.push(Completion { label: label.into(), detail, kind });
+        match receiver {
+            Some((of, is_static)) => self.members(symbols, of, &[is_static], &mut add),
+            None => {
+                for local in self.locals.iter().filter(|local| !local.name.is_empty()) {
+                    add(&local.name, symbols.text(&local.of), Kind::Variable);
+                }
+                for (class, instance) in self.enclosing(symbols) {
+                    self.members(
+                        symbols,
+                        &symbols.own_type(class),
+                        if instance.is_some() { &[true, false] } else { &[true] },
+                        &mut add,
+                    );
+                }
+                let is_top_level = |class: &ClassId| symbols.class(*class).place.class.is_none();
+                for class in symbols.class_ids().filter(is_top_level).filter(|class| !symbols.is_library_class(*class))
+                {
+                    add(&symbols.class(class).declaration.name, symbols.package_of(class).into(), Kind::Class);
+                }
+            }
+        }
+        names
+    }
+
+    /// `statics` has true for the static members, and false for the others.
+    fn members(&self, symbols: &Symbols<'_>, of: &Type, statics: &[bool], add: &mut dyn FnMut(&str, String, Kind)) {
+        let is_usable = |access: Access, owner: ClassId| {
+            symbols.is_accessible(access, owner, &self.place)
+                && (access != Access::Protected || !symbols.is_library_class(owner))
+        };
+        if let Type::Array(_) = of {
+            add("length", "int".into(), Kind::Field);
+        }
+        let mut seen = vec![CONSTRUCTOR];
+        for owner in symbols.owners(of) {
+            let class = symbols.class(owner);
+            for field in class.fields.iter().map(|field| symbols.field(*field)) {
+                if statics.contains(&field.is_static())
+                    && field.declaration.is_none_or(|one| is_usable(one.modifiers.access, owner))
+                    && &*field.name != "this"
+                {
+                    add(&field.name, symbols.text(&symbols.member_type(&field.declared, owner, of)), Kind::Field);
+                }
+            }
+            for nested in class.nested.iter().map(|nested| symbols.class(*nested).declaration) {
+                if statics.contains(&true) && is_usable(nested.modifiers.access, owner) {
+                    add(&nested.name, class.name.clone(), Kind::Class);
+                }
+            }
+            for name in class.methods.iter().map(|method| &*symbols.method(*method).declaration.name) {
+                if seen.contains(&name) {
+                    continue;
+                }
+                seen.push(name);
+                for id in symbols.find_methods(of, name, &is_usable) {
+                    let method = symbols.method(id);
+                    if statics.contains(&method.is_static()) && !method.is_removed() && !method.is_unsupported() {
+                        let result = symbols.text(&symbols.signature(id, of).result);
+                        add(name, format!("{result} {}", symbols.method_text(id, of)), Kind::Method);
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,365 @@
+//! Finds what a name means inside a function. The result is a declaration or an error, and never code.
+
+mod completion;
+
+use std::ops::Range;
+
+use super::Checked;
+use super::symbols::{ClassId, FieldId, MethodId, Place, Symbols, Type, VariableId};
+use crate::java::completion::CURSOR;
+use crate::java::syntax::tree::{Access, CONSTRUCTOR, ClassDeclaration, ClassKind, Name, Position, TypeName};
+use crate::message::message;
+
+/// The names in scope in one function.
+#[derive(Default)]
+pub struct Resolver {
+    place: Place,
+    /// False in a static context.
+    has_instance: bool,
+    /// False in the library and in the members that Java implies, which may use the library's own methods.
+    is_user_code: bool,
+    locals: Vec<Local>,
+}
+
+#[derive(Clone)]
+pub struct Local {
+    pub name: Name,
+    pub of: Type,
+    pub slot: u16,
+    pub variable: VariableId,
+    /// Whether it is a lambda's copy.
+    pub is_captured: bool,
+    /// Its index among the variables that a debugger shows.
+    pub shown: u16,
+}
+
+/// How many names were in scope at some point.
+#[derive(Clone, Copy)]
+pub struct Mark {
+    locals: usize,
+    types: usize,
+}
+
+/// An object or an enclosing instance of it.
+#[derive(Clone)]
+pub struct Instance {
+    pub class: ClassId,
+    /// The hidden fields that lead there from the object.
+    pub path: Vec<FieldId>,
+}
+
+/// The variable that a simple name means.
+pub enum Binding {
+    Local(Local),
+    /// A local class's copy of a local variable, at the end of these fields from `this`.
+    Captured {
+        path: Vec<FieldId>,
+        of: Type,
+        variable: VariableId,
+    },
+    Field(Instance, FieldId),
+    Static(FieldId),
+}
+
+/// What a call without a qualifier is made on.
+pub enum Receiver {
+    Instance(Instance),
+    Type(Type),
+}
+
+/// A class and those around it, the innermost first, each with its instance if there is one.
+pub fn enclosing(symbols: &Symbols<'_>, class: ClassId, has_instance: bool) -> Vec<(ClassId, Option<Instance>)> {
+    let outer = |(inner, instance): &(ClassId, Option<Instance>)| {
+        let (class, field) = (symbols.class(*inner).place.class?, symbols.class(*inner).outer_field);
+        Some((class, instance.clone().zip(field).map(|(inner, field)| Instance { class, path: inner.path_to(field) })))
+    };
+    std::iter::successors(Some((class, has_instance.then_some(Instance { class, path: Vec::new() }))), outer).collect()
+}
+
+impl Instance {
+    fn path_to(mut self, field: FieldId) -> Vec<FieldId> {
+        self.path.push(field);
+        self.path
+    }
+}
+
+impl Resolver {
+    pub fn new(place: Place, has_instance: bool, is_user_code: bool) -> Resolver {
+        Resolver { place, has_instance, is_user_code, locals: Vec::new() }
+    }
+
+    pub fn place(&self) -> &Place {
+        &self.place
+    }
+
+    // --- declarations in code ---
+
+    pub fn mark(&self) -> Mark {
+        Mark { locals: self.locals.len(), types: self.place.types.len() }
+    }
+
+    /// Ends the scope of what was declared since.
+    pub fn restore(&mut self, mark: Mark) {
+        debug_assert!(mark.locals <= self.locals.len() && mark.types <= self.place.types.len(), "scopes nest");
+        self.locals.truncate(mark.locals);
+        self.place.types.truncate(mark.types);
+    }
+
+    /// In the order of their declaration.
+    pub fn locals(&self) -> &[Local] {
+        &self.locals
+    }
+
+    pub fn add_locals(&mut self, locals: &[Local]) {
+        self.locals.extend_from_slice(locals);
+    }
+
+    pub fn local(&self, name: &str) -> Option<&Local> {
+        self.locals.iter().rev().find(|local| &*local.name == name)
+    }
+
+    /// Declares a class that stands in code, and returns it and its member classes. `base` is the supertype of an
+    /// anonymous one.
+    pub fn add_class<'a>(
+        &mut self,
+        symbols: &mut Symbols<'a>,
+        declaration: &'a ClassDeclaration,
+        base: Option<Type>,
+    ) -> Checked<Range<ClassId>> {
+        // Its scope includes its own declaration (JLS 6.3).
+        let id = symbols.class_ids().end;
+        self.place.types.extend(base.is_none().then(|| (declaration.name.clone(), Type::raw(id))));
+        let classes = symbols.add_local_class(declaration, base, self.place.clone(), self.has_instance)?;
+        // Local records, enums and interfaces are static, and capture nothing (JLS 14.3).
+        if declaration.kind == ClassKind::Class {
+            for Local { name, of, variable, .. } in self.captured_locals(symbols, &declaration.mentioned) {
+                symbols.add_capture(id, name, of, variable);
+            }
+        }
+        Ok(classes)
+    }
+
+    /// The variables with these names, and those that the local classes with these names need.
+    pub fn captured_locals(&self, symbols: &Symbols<'_>, mentioned: &[Name]) -> Vec<Local> {
+        let has_cursor = mentioned.iter().any(|name| &**name == CURSOR);
+        let classes =
+            self.place.types.iter().filter(|(name, _)| mentioned.contains(name)).filter_map(|(_, of)| of.class());
+        let ancestors = classes.flat_map(|class| &symbols.class(class).ancestors);
+        let needed: Vec<VariableId> =
+            ancestors.flat_map(|class| &symbols.class(*class).captures).map(|(_, variable)| *variable).collect();
+        self.locals
+            .iter()
+            .filter(|local| has_cursor || mentioned.contains(&local.name) || needed.contains(&local.variable))
+            .cloned()
+            .collect()
+    }
+
+    /// The fields that lead from `this` to the nearest class's copy of a local variable.
+    pub fn copy_of(&self, symbols: &Symbols<'_>, variable: VariableId) -> Option<Vec<FieldId>> {
+        self.enclosing(symbols).into_iter().find_map(|(class, instance)| {
+            let (field, _) = symbols.class(class).captures.iter().find(|(_, captured)| *captured == variable)?;
+            Some(instance?.path_to(*field))
+        })
+    }
+
+    // --- types and instances ---
+
+    pub fn resolve_type(&self, symbols: &Symbols<'_>, name: &TypeName) -> Checked<Type> {
+        symbols.resolve(name, &self.place)
+    }
+
+    /// The type that the names before a dot mean, or `None` if they are an expression.
+    pub fn qualifying_type(&self, symbols: &Symbols<'_>, at: Position, path: &[Name]) -> Checked<Option<Type>> {
+        // A variable obscures a type or a package of its name (JLS 6.4.2).
+        if self.find_variable(symbols, at, &path[0])?.is_some() {
+            return Ok(None);
+        }
+        let found = symbols.find_type(path, &self.place);
+        // Only the convention for names says whether it is a class or a variable that is missing.
+        let class = path.iter().position(|part| part.starts_with(char::is_uppercase)).map(|last| &path[..=last]);
+        match class.filter(|class| found.is_none() && symbols.find_type(class, &self.place).is_none()) {
+            Some(class) => Err(symbols.unknown_class(at, class, &self.place)),
+            None => Ok(found),
+        }
+    }
+
+    /// As [`enclosing`], from `this`.
+    pub fn enclosing(&self, symbols: &Symbols<'_>) -> Vec<(ClassId, Option<Instance>)> {
+        self.place.class.map_or_else(Vec::new, |class| enclosing(symbols, class, self.has_instance))
+    }
+
+    /// `this` or `Outer.this`.
+    pub fn this(&self, symbols: &Symbols<'_>, at: Position, class: Option<&TypeName>) -> Checked<Instance> {
+        let named = class.map(|class| self.resolve_type(symbols, class)).transpose()?;
+        let mut enclosing = self.enclosing(symbols).into_iter();
+        let found = enclosing.find(|(class, _)| named.as_ref().is_none_or(|named| named.class() == Some(*class)));
+        found
+            .and_then(|(_, instance)| instance)
+            .ok_or_else(|| self.place.error(at, message!("java-needs-instance", name = "this")))
+    }
+
+    /// The instance that `super` means, and the type whose members it selects.
+    pub fn super_instance(
+        &self,
+        symbols: &Symbols<'_>,
+        at: Position,
+        class: Option<&TypeName>,
+    ) -> Checked<(Instance, Type)> {
+        // `I.super` is `this` as the interface `I`, but `C.super` is `C.this` as its superclass (JLS 15.12.1).
+        let named = class.map(|class| self.resolve_type(symbols, class)).transpose()?;
+        let interface = named.and_then(|named| named.class()).filter(|class| symbols.class(*class).is_interface());
+        let this = self.this(symbols, at, class.filter(|_| interface.is_none()))?;
+        let supertype = interface.or_else(|| symbols.class(this.class).superclass());
+        let of = supertype.and_then(|class| symbols.as_ancestor(&symbols.own_type(this.class), class));
+        Ok((this, of.ok_or_else(|| self.place.error(at, message!("java-not-a-value")))?))
+    }
+
+    // --- variables ---
+
+    pub fn variable(&self, symbols: &Symbols<'_>, at: Position, name: &Name) -> Checked<Binding> {
+        self.find_variable(symbols, at, name)?.ok_or_else(|| {
+            let known = self.locals.iter().map(|local| &*local.name);
+            let unknown = || message!("java-unknown-variable", name = &**name).suggesting(name, known);
+            self.place.error(at, symbols.missing_library(name, &self.place).unwrap_or_else(unknown))
+        })
+    }
+
+    fn find_variable(&self, symbols: &Symbols<'_>, at: Position, name: &Name) -> Checked<Option<Binding>> {
+        if let Some(local) = self.local(name) {
+            return Ok(Some(Binding::Local(local.clone())));
+        }
+        let bind = |field, instance: Option<Instance>| match instance {
+            Some(instance) if !symbols.field(field).is_static() => Ok(Binding::Field(instance, field)),
+            _ => self.check_static(symbols, at, field).map(|()| Binding::Static(field)),
+        };
+        for (class, instance) in self.enclosing(symbols) {
+            // A local class's field, even an inherited one, shadows a variable of the code around it (JLS 6.4.1).
+            let is_member = |access, owner| symbols.is_inherited(access, owner, class);
+            if let Some(field) = symbols.find_field(&Type::raw(class), name, &is_member) {
+                return bind(field, instance).map(Some);
+            }
+            let captured = symbols.class(class).captures.iter().rfind(|(field, _)| symbols.field(*field).name == *name);
+            if let Some((instance, &(field, variable))) = instance.zip(captured) {
+                let of = symbols.field(field).declared.clone();
+                return Ok(Some(Binding::Captured { path: instance.path_to(field), of, variable }));
+            }
+        }
+        let mut imported = symbols.static_imports(name, &self.place).into_iter();
+        let field = imported.find_map(|class| self.field(symbols, at, &Type::raw(class), name).ok());
+        field.map(|field| bind(field, None)).transpose()
+    }
+
+    pub fn field(&self, symbols: &Symbols<'_>, at: Position, of: &Type, name: &Name) -> Checked<FieldId> {
+        let place = &self.place;
+        let found = symbols.find_field(of, name, &|access, owner| symbols.is_accessible(access, owner, place));
+        found.ok_or_else(|| place.error(at, symbols.unknown_member(of, name, place)))
+    }
+
+    pub fn static_field(&self, symbols: &Symbols<'_>, at: Position, of: &Type, name: &Name) -> Checked<FieldId> {
+        let field = self.field(symbols, at, of, name)?;
+        self.check_static(symbols, at, field).map(|()| field)
+    }
+
+    fn check_static(&self, symbols: &Symbols<'_>, at: Position, field: FieldId) -> Checked<()> {
+        match symbols.field(field) {
+            field if field.is_static() => Ok(()),
+            field => Err(self.place.error(at, message!("java-needs-instance", name = &*field.name))),
+        }
+    }
+
+    // --- methods ---
+
+    /// The innermost class with a method of this name, even if only an outer one's fits the arguments (JLS 15.12.1).
+    pub fn implicit_receiver(&self, symbols: &Symbols<'_>, at: Position, name: &Name) -> Checked<Receiver> {
+        let has = |class: ClassId, accepts: &dyn Fn(Access, ClassId) -> bool| {
+            !symbols.find_methods(&Type::raw(class), name, accepts).is_empty()
+        };
+        for (class, instance) in self.enclosing(symbols) {
+            if has(class, &|access, owner| self.is_exempt(access) || symbols.is_inherited(access, owner, class)) {
+                return Ok(instance.map_or_else(|| Receiver::Type(symbols.own_type(class)), Receiver::Instance));
+            }
+        }
+        let (place, is_public) = (&self.place, |access, _| access == Access::Public);
+        let imported = symbols.static_imports(name, place).into_iter().find(|class| has(*class, &is_public));
+        imported.map(|class| Receiver::Type(Type::raw(class))).ok_or_else(|| {
+            let own = place.class.map_or_else(|| symbols.object(), Type::raw);
+            let missing = symbols.missing_library(name, place);
+            place.error(at, missing.unwrap_or_else(|| symbols.unknown_member(&own, name, place)))
+        })
+    }
+
+    /// Whether this code may call such a method, whichever class declares it.
+    fn is_exempt(&self, access: Access) -> bool {
+        !self.is_user_code && access > Access::Private
+    }
+
+    pub fn accessible_methods(&self, symbols: &Symbols<'_>, of: &Type, name: &str) -> Vec<MethodId> {
+        symbols.find_methods(of, name, &|access, owner| {
+            // A private method is no member of a subclass, even where it is accessible (JLS 8.2).
+            let is_member = access > Access::Private || symbols.is_library_class(owner) || of.class() == Some(owner);
+            self.is_exempt(access) || (is_member && symbols.is_accessible(access, owner, &self.place))
+        })
+    }
+
+    /// At least one.
+    pub fn methods(&self, symbols: &Symbols<'_>, at: Position, of: &Type, name: &str) -> Checked<Vec<MethodId>> {
+        let methods = self.accessible_methods(symbols, of, name);
+        if !methods.is_empty() {
+            return Ok(methods);
+        }
+        let shown =
+            if name == CONSTRUCTOR { format!("new {}", symbols.text(&symbols.erasure(of))) } else { name.into() };
+        Err(self.place.error(at, symbols.unknown_member(of, &shown.into(), &self.place)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::java::compiler::fixture::with_members;
+
+    const CLASSES: &str = "class Base { int inherited; private int hidden; void m(int a) {} }
+        class Outer {
+            int inherited, hidden, String;
+            void m() {}
+            class Inner extends Base {}
+            static class Nested {}
+        }";
+    const AT: Position = Position { line: 1, column: 1 };
+
+    #[test]
+    fn an_inherited_member_shadows_an_outer_one_unless_it_is_private() {
+        with_members(CLASSES, |it| {
+            let resolver = Resolver::new(it.inside("Outer.Inner"), true, true);
+            for (name, owner, distance) in [("inherited", "Base", 0), ("hidden", "Outer", 1)] {
+                let Ok(Binding::Field(instance, field)) = resolver.variable(it.symbols, AT, &name.into()) else {
+                    panic!("{name}")
+                };
+                assert_eq!(
+                    (Type::raw(it.symbols.field(field).owner), instance.path.len()),
+                    (it.type_of(owner), distance)
+                );
+            }
+            let receiver = resolver.implicit_receiver(it.symbols, AT, &"m".into());
+            assert!(matches!(receiver, Ok(Receiver::Instance(instance)) if instance.path.is_empty()));
+        });
+    }
+
+    #[test]
+    fn a_static_class_has_no_outer_instance() {
+        with_members(CLASSES, |it| {
+            let found = Resolver::new(it.inside("Outer.Nested"), true, true).variable(it.symbols, AT, &"hidden".into());
+            assert_eq!(found.err().unwrap().message, message!("java-needs-instance", name = "hidden"));
+        });
+    }
+
+    #[test]
+    fn a_variable_obscures_a_type() {
+        with_members(CLASSES, |it| {
+            let named =
+                |class| Resolver::new(it.inside(class), true, true).qualifying_type(it.symbols, AT, &["String".into()]);
+            assert_eq!(named("Base").unwrap(), Some(it.type_of("String")));
+            assert_eq!(named("Outer").unwrap(), None);
+        });
+    }
+}

@@ -1,0 +1,484 @@
+//! The classes, fields and methods of the library and the program, with their declared types.
+//!
+//! The tables only grow: code adds its local classes and lambdas, and changes no earlier declaration.
+
+mod foreign;
+mod members;
+mod type_names;
+mod types;
+
+use std::ops::Range;
+
+pub use self::foreign::or_missing;
+pub use self::types::{BOOLEAN, INT, Signature, Type};
+
+use super::{Checked, Error};
+use crate::java::INTERNAL_PACKAGE;
+use crate::java::syntax::tree::*;
+use crate::message::{Message, message};
+use crate::ordered::BTreeMap;
+
+pub type ClassId = usize;
+pub type FieldId = usize;
+pub type MethodId = usize;
+/// Identifies a local variable in its function, and in the lambdas and classes that capture it.
+pub type VariableId = usize;
+
+/// Also catches a class that extends itself.
+const INHERITANCE_DEPTH_MAX: usize = 64;
+
+pub struct Symbols<'a> {
+    /// Those of the library come first.
+    units: &'a [&'a Unit],
+    library_units: usize,
+    classes: Vec<Class<'a>>,
+    fields: Vec<Field<'a>>,
+    methods: Vec<Method<'a>>,
+    variables: Vec<TypeVariable>,
+    /// By simple name.
+    top_level: BTreeMap<Name, Vec<ClassId>>,
+    known: KnownClasses,
+    /// Stands for the declaration of a lambda's class.
+    no_members: &'a ClassDeclaration,
+}
+
+#[derive(Default)]
+struct KnownClasses {
+    object: ClassId,
+    string: ClassId,
+    /// By primitive type.
+    boxes: [ClassId; 8],
+}
+
+pub struct Class<'a> {
+    pub declaration: &'a ClassDeclaration,
+    /// As `Class.getName` returns it.
+    pub name: String,
+    /// Where it is declared.
+    pub place: Place,
+    pub is_local: bool,
+    pub nested: Vec<ClassId>,
+    pub type_parameters: Vec<Type>,
+    /// The superclass first, which for an interface is `Object`.
+    pub supertypes: Vec<Type>,
+    /// Itself first, and each class before its supertypes.
+    pub ancestors: Vec<ClassId>,
+    pub fields: Vec<FieldId>,
+    pub methods: Vec<MethodId>,
+    /// The hidden field with the enclosing instance.
+    pub outer_field: Option<FieldId>,
+    /// The hidden fields with copies of local variables.
+    pub captures: Vec<(FieldId, VariableId)>,
+}
+
+/// A point in the source, with the names of types that are declared in the code around it.
+#[derive(Clone, Default)]
+pub struct Place {
+    pub unit: usize,
+    pub class: Option<ClassId>,
+    /// Local classes and a method's type parameters.
+    pub types: Vec<(Name, Type)>,
+}
+
+pub struct Field<'a> {
+    pub owner: ClassId,
+    pub name: Name,
+    pub declared: Type,
+    /// Absent for a hidden field.
+    pub declaration: Option<&'a Variable>,
+}
+
+pub struct Method<'a> {
+    pub owner: ClassId,
+    pub declaration: &'a MethodDeclaration,
+    pub type_parameters: Vec<Type>,
+    pub signature: Signature,
+}
+
+pub struct TypeVariable {
+    pub name: Name,
+    /// Never empty.
+    pub bounds: Vec<Type>,
+}
+
+impl Place {
+    pub fn error(&self, at: Position, message: Message) -> Error {
+        Error::new(self.unit, at, message)
+    }
+}
+
+impl Class<'_> {
+    pub fn is_interface(&self) -> bool {
+        self.declaration.kind == ClassKind::Interface
+    }
+
+    pub fn is_abstract(&self) -> bool {
+        self.is_interface() || self.declaration.modifiers.is_abstract
+    }
+
+    pub fn superclass(&self) -> Option<ClassId> {
+        self.supertypes.first()?.class()
+    }
+}
+
+impl Field<'_> {
+    pub fn is_static(&self) -> bool {
+        self.declaration.is_some_and(|field| field.modifiers.is_static)
+    }
+}
+
+impl Method<'_> {
+    pub fn is_static(&self) -> bool {
+        self.declaration.modifiers.is_static
+    }
+
+    pub fn is_abstract(&self) -> bool {
+        self.declaration.modifiers.is_abstract
+    }
+
+    /// It is declared only so that a call of it selects no other overload.
+    pub fn is_unsupported(&self) -> bool {
+        self.declaration.modifiers.annotations.iter().any(|one| one.is("Unsupported"))
+    }
+
+    /// It is declared only so that a call of it can be corrected.
+    pub fn is_removed(&self) -> bool {
+        self.declaration.modifiers.replacement.is_some()
+    }
+}
+
+impl<'a> Symbols<'a> {
+    pub fn new(units: &'a [&'a Unit], library_units: usize, no_members: &'a ClassDeclaration) -> Checked<Symbols<'a>> {
+        let mut symbols = Symbols {
+            units,
+            library_units,
+            classes: Vec::new(),
+            fields: Vec::new(),
+            methods: Vec::new(),
+            variables: Vec::new(),
+            top_level: BTreeMap::new(),
+            known: KnownClasses::default(),
+            no_members,
+        };
+        for (unit, Unit { package, classes, .. }) in units.iter().enumerate() {
+            for declaration in classes {
+                let name = if package.is_empty() {
+                    declaration.name.to_string()
+                } else {
+                    format!("{package}.{}", declaration.name)
+                };
+                let place = Place { unit, ..Place::default() };
+                if symbols.top_level_class(package, &declaration.name).is_some() {
+                    return Err(place.error(declaration.at, message!("java-duplicate", name)));
+                }
+                let class = symbols.enter(declaration, name, place);
+                symbols.top_level.entry(declaration.name.clone()).or_default().push(class);
+            }
+        }
+        let boxes = ["Boolean", "Byte", "Short", "Character", "Integer", "Long", "Float", "Double"];
+        for (index, name) in boxes.into_iter().enumerate() {
+            symbols.known.boxes[index] = symbols.required("java.lang", name)?;
+        }
+        symbols.known.object = symbols.required("java.lang", "Object")?;
+        symbols.known.string = symbols.required("java.lang", "String")?;
+        symbols.complete(0, true)?;
+        Ok(symbols)
+    }
+
+    pub fn class(&self, id: ClassId) -> &Class<'a> {
+        &self.classes[id]
+    }
+
+    pub fn field(&self, id: FieldId) -> &Field<'a> {
+        &self.fields[id]
+    }
+
+    pub fn method(&self, id: MethodId) -> &Method<'a> {
+        &self.methods[id]
+    }
+
+    pub fn variable(&self, index: usize) -> &TypeVariable {
+        &self.variables[index]
+    }
+
+    pub fn class_ids(&self) -> Range<ClassId> {
+        0..self.classes.len()
+    }
+
+    pub fn field_ids(&self) -> Range<FieldId> {
+        0..self.fields.len()
+    }
+
+    /// The program's first file. Its others follow.
+    pub fn main_unit(&self) -> usize {
+        self.library_units
+    }
+
+    fn top_level_class(&self, package: &str, name: &str) -> Option<ClassId> {
+        self.top_level.get(name)?.iter().copied().find(|class| self.package_of(*class) == package)
+    }
+
+    /// A class that the compiler itself relies on.
+    pub fn required(&self, package: &str, name: &str) -> Checked<ClassId> {
+        self.top_level_class(package, name).ok_or_else(|| Error::missing_in_library(name))
+    }
+
+    /// A required class of `java.lang`.
+    pub fn lang(&self, name: &str) -> Checked<Type> {
+        self.required("java.lang", name).map(Type::raw)
+    }
+
+    pub fn package_of(&self, class: ClassId) -> &'a str {
+        &self.units[self.classes[class].place.unit].package
+    }
+
+    pub fn is_library(&self, unit: usize) -> bool {
+        unit < self.library_units
+    }
+
+    pub fn is_library_class(&self, class: ClassId) -> bool {
+        self.is_library(self.classes[class].place.unit)
+    }
+
+    pub fn inside(&self, class: ClassId) -> Place {
+        Place { unit: self.classes[class].place.unit, class: Some(class), types: Vec::new() }
+    }
+
+    /// Adds a class and its member classes. [`Symbols::complete`] must follow.
+    fn enter(&mut self, declaration: &'a ClassDeclaration, name: String, place: Place) -> ClassId {
+        let class = self.classes.len();
+        self.classes.push(Class {
+            declaration,
+            name,
+            place,
+            is_local: false,
+            nested: Vec::new(),
+            type_parameters: Vec::new(),
+            supertypes: Vec::new(),
+            ancestors: Vec::new(),
+            fields: Vec::new(),
+            methods: Vec::new(),
+            outer_field: None,
+            captures: Vec::new(),
+        });
+        self.classes[class].type_parameters = self.add_variables(&declaration.type_parameters);
+        for member in &declaration.members {
+            let Member::Class(inner) = member else { continue };
+            let nested = self.enter(inner, format!("{}${}", self.classes[class].name, inner.name), self.inside(class));
+            self.classes[class].nested.push(nested);
+        }
+        class
+    }
+
+    /// Resolves the declarations of the classes from `first` on. That one is inner only if it `has_instance` around it.
+    fn complete(&mut self, first: ClassId, has_instance: bool) -> Checked<()> {
+        let classes = first..self.classes.len();
+        // A supertype may be named through a class whose own supertypes are not resolved yet.
+        let mut waiting: Vec<ClassId> = classes.clone().collect();
+        while let Some(first) = waiting.first().copied() {
+            let count = waiting.len();
+            waiting.retain(|class| self.resolve_supertypes(*class).is_err());
+            if waiting.len() == count {
+                return self.resolve_supertypes(first);
+            }
+        }
+        classes.clone().try_for_each(|class| self.list_ancestors(class, 0))?;
+        for class in classes {
+            self.add_members(class)?;
+            let Class { declaration, place, .. } = &self.classes[class];
+            // Nested interfaces, enums and records are implicitly static (JLS 8.1.3).
+            let is_inner = declaration.kind == ClassKind::Class
+                && !declaration.modifiers.is_static
+                && (has_instance || class > first);
+            if let Some(outer) = place.class.filter(|_| is_inner) {
+                self.classes[class].outer_field =
+                    Some(self.add_field(class, "this".into(), self.own_type(outer), None));
+            }
+        }
+        Ok(())
+    }
+
+    fn add_variables(&mut self, parameters: &[TypeParameter]) -> Vec<Type> {
+        let first = self.variables.len();
+        let bounds = vec![self.object()];
+        self.variables
+            .extend(parameters.iter().map(|one| TypeVariable { name: one.name.clone(), bounds: bounds.clone() }));
+        (first..self.variables.len()).map(Type::Variable).collect()
+    }
+
+    fn resolve_bounds(&mut self, parameters: &[TypeParameter], variables: &[Type], place: &Place) -> Checked<()> {
+        for (TypeParameter { bounds, name }, variable) in parameters.iter().zip(variables) {
+            let Type::Variable(index) = *variable else { continue };
+            let mut resolved = self.resolve_all(bounds, place)?;
+            let depends = |bound: &Type| {
+                let next = |bound: &&Type| {
+                    if let Type::Variable(other) = bound { self.variables[*other].bounds.first() } else { None }
+                };
+                std::iter::successors(Some(bound), next)
+                    .take(INHERITANCE_DEPTH_MAX + 1)
+                    .enumerate()
+                    .any(|(depth, bound)| bound == variable || depth == INHERITANCE_DEPTH_MAX)
+            };
+            let is_invalid = |bound: &Type| {
+                bound.class().is_none() && (resolved.len() > 1 || !matches!(bound, Type::Variable(_)) || depends(bound))
+            };
+            if resolved.iter().any(is_invalid) {
+                return Err(place.error(bounds[0].position(), message!("java-invalid-supertype", name = &**name)));
+            }
+            resolved.extend(bounds.is_empty().then(|| self.object()));
+            self.variables[index].bounds = resolved;
+        }
+        Ok(())
+    }
+
+    fn resolve_supertypes(&mut self, class: ClassId) -> Checked<()> {
+        let (declaration, place) = (self.classes[class].declaration, self.inside(class));
+        self.resolve_bounds(&declaration.type_parameters, &self.classes[class].type_parameters.clone(), &place)?;
+        // Those of an anonymous class are set already.
+        if class == self.known.object || !self.classes[class].supertypes.is_empty() {
+            return Ok(());
+        }
+        let mut supertypes = Vec::from_iter(declaration.superclass.is_none().then(|| self.object()));
+        for name in declaration.superclass.iter().chain(&declaration.interfaces) {
+            let supertype = self.resolve(name, &place)?;
+            let fits = |other: &Class<'_>| {
+                other.is_interface() != supertypes.is_empty() && !other.declaration.modifiers.is_final
+            };
+            if !supertype.class().is_some_and(|other| fits(&self.classes[other])) {
+                return Err(place.error(name.position(), message!("java-invalid-supertype", name = &*declaration.name)));
+            }
+            supertypes.push(supertype);
+        }
+        self.classes[class].supertypes = supertypes;
+        Ok(())
+    }
+
+    fn list_ancestors(&mut self, class: ClassId, depth: usize) -> Checked<()> {
+        let Class { declaration, place, supertypes, ancestors, .. } = &self.classes[class];
+        if !ancestors.is_empty() {
+            return Ok(());
+        }
+        let invalid = place.error(declaration.at, message!("java-invalid-supertype", name = &*declaration.name));
+        let mut all = vec![class];
+        for direct in supertypes.iter().filter_map(Type::class).collect::<Vec<_>>() {
+            if depth < INHERITANCE_DEPTH_MAX {
+                self.list_ancestors(direct, depth + 1)?;
+            }
+            let inherited = &self.classes[direct].ancestors;
+            if !(1..INHERITANCE_DEPTH_MAX).contains(&inherited.len()) {
+                return Err(invalid);
+            }
+            all.retain(|known| !inherited.contains(known));
+            all.extend(inherited);
+        }
+        self.classes[class].ancestors = all;
+        Ok(())
+    }
+
+    fn add_members(&mut self, owner: ClassId) -> Checked<()> {
+        for member in &self.classes[owner].declaration.members {
+            let mut place = self.inside(owner);
+            match member {
+                Member::Field(field) => {
+                    let declared = self.declared_type(field, &place)?;
+                    self.add_field(owner, field.name.clone(), declared, Some(field));
+                }
+                Member::Method(declaration) => {
+                    let type_parameters = self.add_variables(&declaration.type_parameters);
+                    place.types = declaration
+                        .type_parameters
+                        .iter()
+                        .map(|one| one.name.clone())
+                        .zip(type_parameters.clone())
+                        .collect();
+                    self.resolve_bounds(&declaration.type_parameters, &type_parameters, &place)?;
+                    let signature = Signature {
+                        parameters: declaration
+                            .parameters
+                            .iter()
+                            .map(|one| self.declared_type(one, &place))
+                            .collect::<Checked<_>>()?,
+                        result: declaration
+                            .result
+                            .as_ref()
+                            .map_or(Ok(Type::Void), |result| self.resolve(result, &place))?,
+                        throws: self.resolve_all(&declaration.throws, &place)?,
+                    };
+                    self.classes[owner].methods.push(self.methods.len());
+                    self.methods.push(Method { owner, declaration, type_parameters, signature });
+                }
+                Member::Class(_) | Member::Initializer { .. } => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn add_field(&mut self, owner: ClassId, name: Name, declared: Type, declaration: Option<&'a Variable>) -> FieldId {
+        self.classes[owner].fields.push(self.fields.len());
+        self.fields.push(Field { owner, name, declared, declaration });
+        self.fields.len() - 1
+    }
+
+    /// The class of a lambda, with that many fields.
+    pub fn add_lambda(&mut self, place: Place, interface: Type, fields: usize) -> Checked<ClassId> {
+        let outer = place.class.map_or("", |class| &self.classes[class].name);
+        let class = self.enter(self.no_members, format!("{outer}$$Lambda${}", self.classes.len()), place);
+        (self.classes[class].is_local, self.classes[class].supertypes) = (true, vec![self.object(), interface]);
+        for _ in 0..fields {
+            self.add_field(class, Name::default(), self.object(), None);
+        }
+        self.list_ancestors(class, 0).map(|()| class)
+    }
+
+    /// In the order of their slots.
+    pub fn instance_fields(&self, class: ClassId) -> impl Iterator<Item = FieldId> {
+        let own = self.classes[class].ancestors.iter().rev().flat_map(|ancestor| &self.classes[*ancestor].fields);
+        own.copied().filter(|field| !self.fields[*field].is_static())
+    }
+
+    pub fn slot(&self, field: FieldId) -> u16 {
+        debug_assert!(!self.fields[field].is_static(), "a static field has no slot");
+        self.instance_fields(self.fields[field].owner).take_while(|other| *other != field).count() as u16
+    }
+
+    /// Adds a class that stands in code at `place`, and returns it and its member classes. `base` is the supertype of
+    /// an anonymous one.
+    pub fn add_local_class(
+        &mut self,
+        declaration: &'a ClassDeclaration,
+        base: Option<Type>,
+        place: Place,
+        has_instance: bool,
+    ) -> Checked<Range<ClassId>> {
+        // `Outer$1` or `Outer$1Local` (JLS 13.1).
+        let outer = place.class.map_or("", |outer| &self.classes[outer].name);
+        let id = self.enter(declaration, format!("{outer}${}{}", declaration.number, declaration.name), place);
+        self.classes[id..].iter_mut().for_each(|class| class.is_local = true);
+        if let Some(base) = base {
+            let is_interface = base.class().is_some_and(|base| self.classes[base].is_interface());
+            self.classes[id].supertypes = is_interface.then(|| self.object()).into_iter().chain([base]).collect();
+        }
+        self.complete(id, has_instance).map(|()| id..self.classes.len())
+    }
+
+    pub fn add_capture(&mut self, class: ClassId, name: Name, of: Type, variable: VariableId) {
+        debug_assert!(self.classes[class].is_local, "only a class in code can capture a variable");
+        let field = self.add_field(class, name, of, None);
+        self.classes[class].captures.push((field, variable));
+    }
+
+    /// The classes that a configuration can name: those that `steplog.Plugins` lists, and then the program's.
+    pub fn plugins(&self) -> Checked<Vec<ClassId>> {
+        let (list, mut plugins) = (self.required(INTERNAL_PACKAGE, "Plugins")?, Vec::new());
+        for member in &self.classes[list].declaration.members {
+            let Member::Field(Variable { value: Some(value), .. }) = member else { continue };
+            let ExpressionKind::Elements { items, .. } = &value.kind else { continue };
+            for item in items {
+                let ExpressionKind::ClassLiteral(name) = &item.kind else { continue };
+                plugins.extend(self.resolve(name, &self.inside(list))?.class());
+            }
+        }
+        plugins.extend(self.class_ids().filter(|id| !self.classes[*id].is_local && !self.is_library_class(*id)));
+        Ok(plugins)
+    }
+}

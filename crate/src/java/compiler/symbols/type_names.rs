@@ -1,0 +1,230 @@
+//! Finds the type that a name means at some place.
+
+use super::foreign::foreign_name;
+use super::{ClassId, Place, Symbols, Type};
+use crate::java::INTERNAL_PACKAGE;
+use crate::java::compiler::{Checked, Error};
+use crate::java::syntax::tree::*;
+use crate::message::{Message, message};
+use crate::spelling::nearest_within;
+
+impl Symbols<'_> {
+    pub fn declared_type(&self, variable: &Variable, place: &Place) -> Checked<Type> {
+        match variable.declared.as_ref().map(|declared| self.resolve(declared, place)).transpose()? {
+            None | Some(Type::Void) => {
+                Err(place.error(variable.at, message!("java-needs-type", name = &*variable.name)))
+            }
+            Some(declared) => Ok(declared),
+        }
+    }
+
+    pub fn resolve_all(&self, names: &[TypeName], place: &Place) -> Checked<Vec<Type>> {
+        names.iter().map(|name| self.resolve(name, place)).collect()
+    }
+
+    /// With the diamond it is the raw type.
+    pub fn resolve(&self, name: &TypeName, place: &Place) -> Checked<Type> {
+        let (at, path, arguments) = match name {
+            TypeName::Array(element) => return Ok(Type::Array(self.resolve(element, place)?.into())),
+            TypeName::Wildcard { bound: None, .. } => return Ok(self.any()),
+            TypeName::Wildcard { bound: Some(bound), is_lower } => {
+                return Ok(Type::Wildcard { bound: self.resolve(bound, place)?.into(), is_lower: *is_lower });
+            }
+            TypeName::Named { at, path, arguments } => (*at, path, arguments.as_deref().unwrap_or_default()),
+        };
+        let found = self.find_type(path, place).ok_or_else(|| self.unknown_class(at, path, place))?;
+        if arguments.is_empty() {
+            return Ok(found);
+        }
+        let (count, arguments) = (
+            found.class().map_or(0, |class| self.classes[class].type_parameters.len()),
+            self.resolve_all(arguments, place)?,
+        );
+        match (found.class(), arguments.iter().find(|argument| !argument.without_wildcard().is_reference())) {
+            (_, Some(primitive)) => {
+                let (found, boxed) = (self.text(primitive), self.text(&self.boxed(primitive)));
+                Err(place.error(at, message!("java-primitive-type-argument", found, boxed)))
+            }
+            (Some(class), _) if count == arguments.len() => {
+                let resolved = Type::Class(class, arguments.into());
+                self.check_bounds(&resolved, at, place).map(|()| resolved)
+            }
+            _ => Err(place.error(at, message!("java-type-argument-count", name = self.text(&found), count))),
+        }
+    }
+
+    pub fn check_bounds(&self, of: &Type, at: Position, place: &Place) -> Checked<()> {
+        let class = of.class().filter(|_| !self.is_library(place.unit));
+        match class.and_then(|class| self.violated_bound(&self.classes[class].type_parameters, of.parts())) {
+            Some((found, wanted)) => {
+                Err(place
+                    .error(at, message!("java-incompatible", found = self.text(found), wanted = self.text(wanted))))
+            }
+            None => Ok(()),
+        }
+    }
+
+    /// A class among the type arguments, and a bound of its variable that it does not inherit. A class whose ancestors
+    /// are not listed yet passes, and so does one that may have the interface on a JVM.
+    pub fn violated_bound<'t>(&'t self, variables: &[Type], arguments: &'t [Type]) -> Option<(&'t Type, &'t Type)> {
+        variables.iter().zip(arguments).find_map(|(variable, argument)| {
+            let Type::Variable(variable) = variable else { return None };
+            let class = argument.class().filter(|class| !self.classes[*class].ancestors.is_empty())?;
+            let is_violated = |bound: ClassId| {
+                let is_unsure =
+                    self.is_library_class(bound) && self.classes[bound].is_interface() && self.may_lack_members(class);
+                !is_unsure && !self.is_erased_subtype(argument, &Type::raw(bound))
+            };
+            Some((
+                argument,
+                self.variables[*variable].bounds.iter().find(|bound| bound.class().is_some_and(is_violated))?,
+            ))
+        })
+    }
+
+    pub fn find_type(&self, path: &[Name], place: &Place) -> Option<Type> {
+        let (first, members) = path.split_first()?;
+        match self.find_simple(first, place) {
+            Some(found) if members.is_empty() => Some(found),
+            Some(found) => self.descend(found.class()?, members, place).map(Type::raw),
+            None => self.find_qualified(path, place).map(Type::raw),
+        }
+    }
+
+    fn descend(&self, class: ClassId, members: &[Name], place: &Place) -> Option<ClassId> {
+        members.iter().try_fold(class, |class, name| self.member_class(class, name, place))
+    }
+
+    fn find_qualified(&self, path: &[Name], place: &Place) -> Option<ClassId> {
+        (0..path.len()).find_map(|length| {
+            self.top_level.get(&path[length])?;
+            let class = self
+                .top_level_class(&path[..length].join("."), &path[length])
+                .filter(|class| self.is_visible(*class, place))?;
+            self.descend(class, &path[length + 1..], place)
+        })
+    }
+
+    fn is_visible(&self, class: ClassId, place: &Place) -> bool {
+        let is_api = self.classes[class].declaration.modifiers.access >= Access::Protected
+            && self.package_of(class) != INTERNAL_PACKAGE;
+        if self.is_library_class(class) { is_api || self.is_library(place.unit) } else { !self.is_library(place.unit) }
+    }
+
+    /// It works while supertypes are still being resolved, and may be cyclic.
+    fn member_class(&self, class: ClassId, name: &str, place: &Place) -> Option<ClassId> {
+        let (mut owners, mut next) = (vec![class], 0);
+        while let Some(owner) = owners.get(next).map(|owner| &self.classes[*owner]) {
+            let is_meant = |nested: &ClassId| {
+                let declaration = self.classes[*nested].declaration;
+                &*declaration.name == name
+                    && (next == 0 || declaration.modifiers.access > Access::Private)
+                    && self.is_visible(*nested, place)
+            };
+            if let Some(found) = owner.nested.iter().copied().find(is_meant) {
+                return Some(found);
+            }
+            for supertype in owner.supertypes.iter().filter_map(Type::class) {
+                owners.extend((!owners.contains(&supertype)).then_some(supertype));
+            }
+            next += 1;
+        }
+        None
+    }
+
+    pub fn find_simple(&self, name: &Name, place: &Place) -> Option<Type> {
+        if let Some(primitive) = primitive_named(name) {
+            return Some(Type::Primitive(primitive));
+        }
+        let mut around = place;
+        loop {
+            if let Some((_, found)) = around.types.iter().rev().find(|(known, _)| known == name) {
+                return Some(found.clone());
+            }
+            let Some(id) = around.class else { break };
+            let class = &self.classes[id];
+            if let Some(index) = class.declaration.type_parameters.iter().position(|parameter| parameter.name == *name)
+            {
+                return class.type_parameters.get(index).cloned();
+            }
+            if let Some(found) = self.member_class(id, name, place) {
+                return Some(Type::raw(found));
+            }
+            around = &class.place;
+        }
+        if &**name == "void" { Some(Type::Void) } else { self.find_imported(name, place).map(Type::raw) }
+    }
+
+    fn single_import(&self, name: &str, place: &Place) -> Option<&Import> {
+        let mut imports = self.units[place.unit].imports.iter();
+        imports.find(|import| !import.is_wildcard && import.path.last().is_some_and(|last| &**last == name))
+    }
+
+    /// An import of a class that is missing here is an error only where the class is used.
+    fn find_imported(&self, name: &Name, place: &Place) -> Option<ClassId> {
+        // A single import shadows the own package, and that shadows wildcards and `java.lang` (JLS 6.4.1).
+        if let Some(import) = self.single_import(name, place) {
+            return self.find_qualified(&import.path, place);
+        }
+        let Unit { package, imports, .. } = &self.units[place.unit];
+        let candidates =
+            self.top_level.get(name).into_iter().flatten().copied().filter(|class| self.is_visible(*class, place));
+        let in_package = |test: &dyn Fn(&str) -> bool| candidates.clone().find(|class| test(self.package_of(*class)));
+        let mut wildcards = imports.iter().filter(|import| import.is_wildcard).map(|import| &import.path);
+        let is_imported =
+            |package: &str| wildcards.clone().any(|path| package.split('.').eq(path.iter().map(|part| &**part)));
+        in_package(&|other| other == package)
+            .or_else(|| in_package(&|other| other == "java.lang" || is_imported(other)))
+            .or_else(|| wildcards.find_map(|path| self.member_class(self.find_qualified(path, place)?, name, place)))
+            // Listings in a text often leave out their package and their imports of each other.
+            .or_else(|| candidates.clone().find(|class| !self.is_library_class(*class)))
+    }
+
+    /// The classes from which a static member of this name may be imported.
+    pub fn static_imports(&self, name: &Name, place: &Place) -> Vec<ClassId> {
+        let imports = self.units[place.unit].imports.iter().filter(|import| import.is_static);
+        let paths = imports.filter_map(|import| match import.path.split_last() {
+            _ if import.is_wildcard => Some(&import.path[..]),
+            Some((last, class)) if last == name => Some(class),
+            _ => None,
+        });
+        paths.filter_map(|path| self.find_qualified(path, place)).collect()
+    }
+
+    /// The error for a name that is a missing library's, by the imports or by the name itself.
+    pub fn missing_library(&self, name: &str, place: &Place) -> Option<Message> {
+        let (first, imports) = (name.split('.').next()?, &self.units[place.unit].imports);
+        let is_missing = |path: &[Name]| self.find_qualified(path, place).is_none();
+        if let Some(Import { path, .. }) = self.single_import(first, place) {
+            let name = path.join(".") + &name[first.len()..];
+            return Some(foreign_name(&name).unwrap_or_else(|| message!("java-unsupported-class", name)));
+        }
+        // A wildcard brings in classes, and a static one members.
+        let is_class = first.starts_with(char::is_uppercase) && first.contains(char::is_lowercase);
+        let mut wildcards =
+            imports.iter().filter(|one| one.is_wildcard && one.is_static != is_class && is_missing(&one.path));
+        foreign_name(name).or_else(|| wildcards.find_map(|one| foreign_name(&(one.path.join(".") + ".*"))))
+    }
+
+    pub fn unknown_class(&self, at: Position, path: &[Name], place: &Place) -> Error {
+        let is_visible = |class: &&ClassId| self.is_visible(**class, place);
+        let importable = self.top_level.get(&path[0]).into_iter().flatten().find(is_visible);
+        let name = path.join(".");
+        let message = match (importable, self.missing_library(&name, place)) {
+            (Some(class), _)
+                if self.find_simple(&path[0], place).is_none() && self.single_import(&path[0], place).is_none() =>
+            {
+                message!("java-missing-import", name = &*path[0], import = self.classes[*class].name)
+            }
+            (_, Some(message)) => message,
+            _ if path.len() > 1 => message!("java-unsupported-class", name),
+            _ => {
+                let visible = self.classes.iter().enumerate().filter(|(class, _)| self.is_visible(*class, place));
+                // Class names share long words, such as `Partitioner`.
+                let near = nearest_within(&name, visible.map(|(_, class)| &*class.declaration.name), 2);
+                message!("java-unknown-class", name).suggesting(&name, near)
+            }
+        };
+        place.error(at, message)
+    }
+}

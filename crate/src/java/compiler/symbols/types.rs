@@ -1,0 +1,337 @@
+//! Java's types, and what follows from the declarations alone: erasure, supertypes and the types of members.
+
+use std::rc::Rc;
+
+use super::{ClassId, MethodId, Symbols};
+use crate::java::bytecode::Primitive;
+use crate::java::syntax::tree::PRIMITIVES;
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Type {
+    Void,
+    Null,
+    Primitive(Primitive),
+    /// A generic class without arguments is a raw type.
+    Class(ClassId, Rc<[Type]>),
+    Array(Rc<Type>),
+    /// An index for [`Symbols::variable`].
+    Variable(usize),
+    /// `?` has the upper bound `Object`. It is not captured: a member's type keeps it, and is read through its bound.
+    Wildcard {
+        bound: Rc<Type>,
+        is_lower: bool,
+    },
+    /// A type argument that is being inferred.
+    Unknown(usize),
+}
+
+pub const BOOLEAN: Type = Type::Primitive(Primitive::Boolean);
+pub const INT: Type = Type::Primitive(Primitive::Int);
+
+impl Type {
+    pub fn raw(class: ClassId) -> Type {
+        Type::Class(class, Rc::new([]))
+    }
+
+    pub fn primitive(&self) -> Option<Primitive> {
+        if let Type::Primitive(primitive) = self { Some(*primitive) } else { None }
+    }
+
+    pub fn class(&self) -> Option<ClassId> {
+        if let Type::Class(class, _) = self { Some(*class) } else { None }
+    }
+
+    pub fn is_reference(&self) -> bool {
+        !matches!(self, Type::Void | Type::Primitive(_))
+    }
+
+    pub fn parts(&self) -> &[Type] {
+        match self {
+            Type::Class(_, arguments) => arguments,
+            Type::Array(inner) | Type::Wildcard { bound: inner, .. } => std::slice::from_ref(inner),
+            _ => &[],
+        }
+    }
+
+    pub fn contains(&self, test: &mut dyn FnMut(&Type) -> bool) -> bool {
+        test(self) || self.parts().iter().any(|part| part.contains(test))
+    }
+
+    pub fn has_unknowns(&self) -> bool {
+        self.contains(&mut |part| matches!(part, Type::Unknown(_)))
+    }
+
+    /// The type of a parameter, or of a lambda's: a wildcard's bound of either kind.
+    pub fn without_wildcard(&self) -> &Type {
+        if let Type::Wildcard { bound, .. } = self { bound } else { self }
+    }
+}
+
+/// A method's types as a member of some type.
+#[derive(Clone)]
+pub struct Signature {
+    pub parameters: Vec<Type>,
+    pub result: Type,
+    pub throws: Vec<Type>,
+}
+
+impl Signature {
+    pub fn map(&self, change: &mut dyn FnMut(&Type) -> Type) -> Signature {
+        let mut all = |types: &[Type]| types.iter().map(&mut *change).collect();
+        Signature { parameters: all(&self.parameters), throws: all(&self.throws), result: change(&self.result) }
+    }
+}
+
+impl Symbols<'_> {
+    pub fn object_class(&self) -> ClassId {
+        self.known.object
+    }
+
+    pub fn object(&self) -> Type {
+        Type::raw(self.known.object)
+    }
+
+    pub fn string(&self) -> Type {
+        Type::raw(self.known.string)
+    }
+
+    pub fn any(&self) -> Type {
+        Type::Wildcard { bound: self.object().into(), is_lower: false }
+    }
+
+    /// The type of `this`.
+    pub fn own_type(&self, class: ClassId) -> Type {
+        Type::Class(class, self.classes[class].type_parameters.as_slice().into())
+    }
+
+    pub fn boxed(&self, of: &Type) -> Type {
+        of.primitive().map_or_else(|| of.clone(), |primitive| Type::raw(self.known.boxes[primitive as usize]))
+    }
+
+    /// The primitive type that it is or boxes.
+    pub fn unboxed(&self, of: &Type) -> Option<Primitive> {
+        let class = self.erasure(of).class();
+        of.primitive().or_else(|| Some(PRIMITIVES[self.known.boxes.iter().position(|known| Some(*known) == class)?].0))
+    }
+
+    /// The type of a value that is read through it.
+    pub fn readable(&self, of: &Type) -> Type {
+        match of {
+            Type::Wildcard { is_lower: true, .. } => self.object(),
+            Type::Array(element) => Type::Array(self.readable(element).into()),
+            other => other.without_wildcard().clone(),
+        }
+    }
+
+    pub fn erasure(&self, of: &Type) -> Type {
+        match of {
+            Type::Class(class, arguments) if !arguments.is_empty() => Type::raw(*class),
+            Type::Array(element) => Type::Array(self.erasure(element).into()),
+            Type::Variable(variable) => self.erasure(&self.variables[*variable].bounds[0]),
+            Type::Wildcard { .. } => self.erasure(&self.readable(of)),
+            Type::Unknown(_) => self.object(),
+            other => other.clone(),
+        }
+    }
+
+    /// Replaces each part for which `leaf` has a type.
+    pub fn replace(&self, of: &Type, leaf: &mut dyn FnMut(&Type) -> Option<Type>) -> Type {
+        leaf(of).unwrap_or_else(|| match of {
+            Type::Class(class, arguments) if !arguments.is_empty() => {
+                Type::Class(*class, arguments.iter().map(|argument| self.replace(argument, leaf)).collect())
+            }
+            Type::Array(element) => Type::Array(self.replace(element, leaf).into()),
+            Type::Wildcard { bound, is_lower } => match self.replace(bound, leaf) {
+                Type::Wildcard { is_lower: true, .. } => self.any(),
+                bound => Type::Wildcard { bound: bound.without_wildcard().clone().into(), is_lower: *is_lower },
+            },
+            other => other.clone(),
+        })
+    }
+
+    pub fn substitute(&self, of: &Type, variables: &[Type], values: &[Type]) -> Type {
+        self.replace(of, &mut |part| values.get(variables.iter().position(|variable| variable == part)?).cloned())
+    }
+
+    pub fn inherits(&self, class: ClassId, ancestor: ClassId) -> bool {
+        self.classes[class].ancestors.contains(&ancestor)
+    }
+
+    /// The classes whose members a value of this type has.
+    pub fn bounds(&self, of: &Type) -> Vec<Type> {
+        match of {
+            Type::Class(..) => vec![of.clone()],
+            Type::Variable(variable) => {
+                self.variables[*variable].bounds.iter().flat_map(|bound| self.bounds(bound)).collect()
+            }
+            Type::Wildcard { .. } => self.bounds(&self.readable(of)),
+            Type::Array(_) => vec![self.object()],
+            _ => Vec::new(),
+        }
+    }
+
+    /// `List<String>` as `Iterable` is `Iterable<String>`.
+    pub fn as_ancestor(&self, of: &Type, ancestor: ClassId) -> Option<Type> {
+        let leads_there = |other: &Type| other.class().is_some_and(|class| self.inherits(class, ancestor));
+        let Type::Class(class, arguments) = of else {
+            return self.as_ancestor(&self.bounds(of).into_iter().find(leads_there)?, ancestor);
+        };
+        if *class == ancestor {
+            return Some(of.clone());
+        }
+        let supertype = self.classes[*class].supertypes.iter().find(|supertype| leads_there(supertype))?;
+        self.as_ancestor(&self.as_member(supertype, *class, arguments), ancestor)
+    }
+
+    fn as_member(&self, declared: &Type, owner: ClassId, arguments: &[Type]) -> Type {
+        match &self.classes[owner].type_parameters[..] {
+            [] => declared.clone(),
+            // Every member of a raw type is erased, even one that uses none of its variables (JLS 4.8).
+            _ if arguments.is_empty() => self.erasure(declared),
+            variables => {
+                // `?` stands for a subtype of its variable's bound.
+                let bounded = |(argument, variable): (&Type, &Type)| match *argument == self.any() {
+                    true => Type::Wildcard { bound: self.erasure(variable).into(), is_lower: false },
+                    false => argument.clone(),
+                };
+                self.substitute(declared, variables, &Vec::from_iter(arguments.iter().zip(variables).map(bounded)))
+            }
+        }
+    }
+
+    /// A type that is declared in `owner`, as it is seen through `receiver`.
+    pub fn member_type(&self, declared: &Type, owner: ClassId, receiver: &Type) -> Type {
+        let seen = self.as_ancestor(receiver, owner);
+        seen.map_or_else(|| declared.clone(), |seen| self.as_member(declared, owner, seen.parts()))
+    }
+
+    pub fn signature(&self, method: MethodId, receiver: &Type) -> Signature {
+        let method = &self.methods[method];
+        if method.is_static() {
+            return method.signature.clone();
+        }
+        method.signature.map(&mut |declared| self.member_type(declared, method.owner, receiver))
+    }
+
+    pub fn is_erased_subtype(&self, sub: &Type, of: &Type) -> bool {
+        match (self.erasure(sub), self.erasure(of)) {
+            (Type::Class(sub, _), Type::Class(of, _)) => self.inherits(sub, of),
+            (Type::Array(sub), Type::Array(of)) => {
+                sub == of || (sub.is_reference() && self.is_erased_subtype(&sub, &of))
+            }
+            (Type::Array(_), Type::Class(of, _)) => {
+                matches!(&*self.classes[of].name, "java.lang.Object" | "java.lang.Cloneable" | "java.io.Serializable")
+            }
+            (Type::Null, of) => of.is_reference(),
+            // Widening (JLS 5.1.2). `char` has no sign, so not even `byte` widens to it.
+            (Type::Primitive(sub), Type::Primitive(of)) => {
+                sub == of || (sub < of && sub != Primitive::Boolean && of != Primitive::Char)
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether an exception must be caught or declared (JLS 11.1.1).
+    pub fn is_checked(&self, exception: &Type) -> bool {
+        let is_a = |name| self.lang(name).is_ok_and(|of| self.is_erased_subtype(exception, &of));
+        !is_a("RuntimeException") && !is_a("Error")
+    }
+
+    /// Whether no type can extend both. Like javac's inference, it ignores that a class is final.
+    pub fn exclude_each_other(&self, first: &Type, second: &Type) -> bool {
+        let is_array = |of: &Type| matches!(of, Type::Array(_));
+        let is_interface = |of: &Type| of.class().is_some_and(|class| self.classes[class].is_interface());
+        [first, second].iter().all(|of| of.class().is_some() || is_array(of))
+            && !self.is_erased_subtype(first, second)
+            && !self.is_erased_subtype(second, first)
+            && (is_array(first) != is_array(second)
+                || !(is_array(first) || is_interface(first) || is_interface(second)))
+    }
+
+    /// A common supertype of two references. Of an intersection it keeps one part, and prefers a class.
+    pub fn common_type(&self, first: &Type, second: &Type) -> Type {
+        match (first, second) {
+            (Type::Null, other) | (other, Type::Null) => return other.clone(),
+            _ if first == second => return first.clone(),
+            (Type::Array(first), Type::Array(second)) if first.is_reference() && second.is_reference() => {
+                return Type::Array(self.common_type(first, second).into());
+            }
+            (Type::Variable(variable), other) | (other, Type::Variable(variable))
+                if self.variables[*variable].bounds.contains(other) =>
+            {
+                return other.clone();
+            }
+            _ => {}
+        }
+        let class = self.erasure(first).class().unwrap_or(self.known.object);
+        for ancestor in &self.classes[class].ancestors {
+            let Some((first, second)) = self.as_ancestor(first, *ancestor).zip(self.as_ancestor(second, *ancestor))
+            else {
+                continue;
+            };
+            let arguments = first.parts().iter().zip(second.parts()).map(|(first, second)| match (first, second) {
+                _ if first == second => first.clone(),
+                // Most likely it was inferred without a target, as in `found ? list : List.of()`.
+                (other, plain) | (plain, other) if *plain == self.object() => {
+                    Type::Wildcard { bound: self.readable(other).into(), is_lower: true }
+                }
+                _ => self.any(),
+            });
+            return Type::Class(*ancestor, arguments.collect());
+        }
+        self.object()
+    }
+
+    /// As javac writes it in an error.
+    pub fn text(&self, of: &Type) -> String {
+        match of {
+            Type::Void => "void".into(),
+            Type::Null => "null".into(),
+            Type::Primitive(primitive) => PRIMITIVES[*primitive as usize].1.into(),
+            Type::Class(class, arguments) => {
+                match (&*self.classes[*class].declaration.name, self.classes[*class].supertypes.last()) {
+                    ("", Some(base)) => self.text(base),
+                    (name, _) if arguments.is_empty() => name.into(),
+                    (name, _) => format!("{name}<{}>", self.list_text(arguments)),
+                }
+            }
+            Type::Array(element) => self.text(element) + "[]",
+            Type::Variable(variable) => self.variables[*variable].name.to_string(),
+            Type::Wildcard { bound, is_lower } if *of != self.any() => {
+                format!("? {} {}", if *is_lower { "super" } else { "extends" }, self.text(bound))
+            }
+            Type::Wildcard { .. } | Type::Unknown(_) => "?".into(),
+        }
+    }
+
+    pub fn list_text(&self, types: &[Type]) -> String {
+        types.iter().map(|one| self.text(one)).collect::<Vec<_>>().join(", ")
+    }
+
+    /// As the JVM writes it in the message of a NullPointerException.
+    pub fn jvm_text(&self, of: &Type) -> String {
+        match self.erasure(of) {
+            Type::Class(class, _) if class != self.known.object && class != self.known.string => {
+                self.classes[class].name.clone()
+            }
+            Type::Array(element) => self.jvm_text(&element) + "[]",
+            other => self.text(&other),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::java::compiler::fixture::with_members;
+
+    #[test]
+    fn type_arguments_pass_to_supertypes_unless_the_type_is_raw() {
+        with_members("interface Table<T> extends List<T[]> {}", |it| {
+            let iterable = it.type_of("Iterable").class().unwrap();
+            let seen = |of| it.symbols.as_ancestor(&it.type_of(of), iterable);
+            assert_eq!(seen("Table<String>"), Some(it.type_of("Iterable<String[]>")));
+            assert_eq!(seen("Table"), Some(it.type_of("Iterable")));
+            assert_eq!(seen("String"), None);
+        });
+    }
+}

@@ -1,0 +1,324 @@
+//! Compiles calls of methods and constructors.
+//!
+//! A call is begun, which selects its method, and completed once the type that is wanted of it is known (JLS 18.5.1,
+//! 18.5.2). In between, a generic call is an argument of the call around it, and its lambdas wait for the types of
+//! their parameters.
+
+use super::Translator;
+use super::classes::{allocate, declare_class};
+use super::expressions::{Qualifier, Typed};
+use super::lambdas::{Functional, is_functional};
+use super::overloads::select;
+use crate::java::bytecode::{Native, Op, Value};
+use crate::java::compiler::Checked;
+use crate::java::compiler::emitter::{Code, code};
+use crate::java::compiler::resolver::Receiver;
+use crate::java::compiler::symbols::{ClassId, Place, Type};
+use crate::java::compiler::typing::{ArgumentType, Candidates, Selected};
+use crate::java::completion::CURSOR;
+use crate::java::syntax::tree::{ExpressionKind as Kind, *};
+use crate::message::message;
+
+/// Each generic call can double the size of a type.
+const TYPE_PARTS_MAX: usize = 200;
+
+pub enum Argument<'a> {
+    Typed(Typed),
+    /// A `switch` or conditional with numbers in its branches, which a parameter converts separately.
+    Choice(Typed, &'a Expression),
+    Function(Functional<'a>),
+    Call(Box<Call<'a>>),
+}
+
+impl<'a> Argument<'a> {
+    fn all(cx: &mut Translator<'_, 'a>, expressions: &'a [Expression]) -> Checked<Vec<Argument<'a>>> {
+        let argument = |expression: &'a Expression| match expression.kind {
+            _ if is_functional(expression) => Functional::new(cx, expression).map(Argument::Function),
+            Kind::Call { .. } | Kind::New(_) => match cx.nested(expression.at, |cx| Call::begin(cx, expression))? {
+                call if call.result.has_unknowns() => Ok(Argument::Call(call.into())),
+                call if call.result == Type::Void => cx.error(call.at, message!("java-void-value")),
+                call => call.complete(cx, None).map(Argument::Typed),
+            },
+            _ => cx.value(expression, None).map(|typed| {
+                match typed.branches.iter().any(|of| *of != typed.of && cx.symbols.unboxed(of).is_some()) {
+                    true => Argument::Choice(typed, expression),
+                    false => Argument::Typed(typed),
+                }
+            }),
+        };
+        expressions.iter().map(argument).collect()
+    }
+
+    pub fn argument_type(&self) -> ArgumentType<'_> {
+        match self {
+            Argument::Typed(typed) | Argument::Choice(typed, _) => ArgumentType::Value(&typed.of, &typed.branches),
+            Argument::Function(function) => ArgumentType::Function(function.shape()),
+            Argument::Call(call) => ArgumentType::Call(&call.result),
+        }
+    }
+}
+
+pub struct Call<'a> {
+    at: Position,
+    callee: Callee<'a>,
+    selected: Selected,
+    arguments: Vec<Argument<'a>>,
+    result: Type,
+}
+
+enum Callee<'a> {
+    /// The code before and after the arguments, and the type through which it is called.
+    Method(Code, Code, Type),
+    /// With the explicit enclosing instance.
+    Constructor(Option<&'a Creation>, Option<Box<Typed>>),
+}
+
+fn candidates(
+    cx: &Translator<'_, '_>,
+    at: Position,
+    of: &Type,
+    name: &str,
+    type_arguments: Vec<Type>,
+) -> Checked<Candidates> {
+    Ok(Candidates::new(cx.resolver.methods(cx.symbols, at, of, name)?, of.clone(), type_arguments))
+}
+
+impl<'a> Call<'a> {
+    pub fn begin(cx: &mut Translator<'_, 'a>, expression: &'a Expression) -> Checked<Call<'a>> {
+        let at = expression.at;
+        match &expression.kind {
+            Kind::Call { name, .. } if matches!(&**name, "this" | "super") => {
+                cx.error(at, message!("java-misplaced", word = format!("{name}(…)")))
+            }
+            Kind::Call { receiver, name, .. } if &**name == CURSOR && cx.findings.completions.is_some() => {
+                let receiver = receiver.as_ref().map(|receiver| cx.qualifier(receiver)).transpose()?;
+                let members = receiver.as_ref().map(|one| (one.of(), matches!(one, Qualifier::Type(_))));
+                cx.findings.completions = Some(cx.resolver.names_at_cursor(cx.symbols, members));
+                cx.error(at, message!("java-not-a-value"))
+            }
+            Kind::Call { receiver, type_arguments, name, arguments } => {
+                let receiver = match receiver {
+                    Some(receiver) => cx.qualifier(receiver)?,
+                    None => match cx.resolver.implicit_receiver(cx.symbols, at, name)? {
+                        Receiver::Instance(this) => {
+                            Qualifier::Value(Typed { described: None, ..cx.instance(at, &this) })
+                        }
+                        Receiver::Type(of) => Qualifier::Type(of),
+                    },
+                };
+                let (type_arguments, arguments) =
+                    (cx.symbols.resolve_all(type_arguments, cx.resolver.place())?, Argument::all(cx, arguments)?);
+                Call::of_method(cx, at, receiver, name, type_arguments, arguments)
+            }
+            Kind::New(creation) => Call::of_creation(cx, at, creation),
+            _ => cx.error(at, message!("java-not-a-value")),
+        }
+    }
+
+    pub fn of_method(
+        cx: &mut Translator<'_, 'a>,
+        at: Position,
+        receiver: Qualifier,
+        name: &Name,
+        type_arguments: Vec<Type>,
+        mut arguments: Vec<Argument<'a>>,
+    ) -> Checked<Call<'a>> {
+        let (of, is_virtual) = (receiver.of().clone(), !matches!(receiver, Qualifier::Super(_)));
+        // An array's `clone` is public and throws nothing (JLS 10.7), so it is checked like `hashCode`.
+        let is_array_clone = matches!(of, Type::Array(_)) && &**name == "clone" && arguments.is_empty();
+        let candidates = candidates(cx, at, &of, if is_array_clone { "hashCode" } else { name }, type_arguments)?;
+        let selected = select(cx, at, &candidates, &mut arguments)?;
+        let method = cx.symbols.method(selected.method);
+        let (is_static, mut result) = (method.is_static(), selected.signature.result.clone());
+        let (before, after) = match receiver {
+            _ if method.is_abstract() && !is_virtual => {
+                return cx.error(at, message!("java-abstract", name = &**name));
+            }
+            Qualifier::Type(_) if !is_static => return cx.error(at, message!("java-needs-instance", name = &**name)),
+            Qualifier::Type(_) => (Code::default(), cx.invoke(selected.method, false)?),
+            Qualifier::Value(array) if is_array_clone => {
+                result = of.clone();
+                (cx.reference(array), Op::Native(Native::Copy).into())
+            }
+            Qualifier::Value(object) | Qualifier::Super(object) => {
+                // An object before a static method is evaluated, and may be null (JLS 15.12.4.1).
+                let message = cx.null_message(&object, selected.method).filter(|_| !is_static);
+                (
+                    code![cx.reference(object), is_static.then_some(Op::Pop)],
+                    code![message, cx.invoke(selected.method, is_virtual)?],
+                )
+            }
+        };
+        Ok(Call { at, callee: Callee::Method(before, after, of), selected, arguments, result })
+    }
+
+    fn of_creation(cx: &mut Translator<'_, 'a>, at: Position, creation: &'a Creation) -> Checked<Call<'a>> {
+        let outer = creation.outer.as_ref().map(|outer| cx.value(outer, None)).transpose()?;
+        // In `outer.new Inner()`, the name is that of a member of the class of `outer` (JLS 15.9.1).
+        let class = outer.as_ref().and_then(|outer| outer.of.class());
+        let place = Place { class: class.or(cx.resolver.place().class), ..cx.resolver.place().clone() };
+        let of = cx.symbols.resolve(&creation.class, &place)?;
+        let is_diamond =
+            matches!(&creation.class, TypeName::Named { arguments: Some(arguments), .. } if arguments.is_empty());
+        let arguments = Argument::all(cx, &creation.arguments)?;
+        Call::of_constructor(cx, at, of, is_diamond, Some(creation), outer, arguments)
+    }
+
+    pub fn of_constructor(
+        cx: &mut Translator<'_, 'a>,
+        at: Position,
+        mut of: Type,
+        is_diamond: bool,
+        creation: Option<&'a Creation>,
+        outer: Option<Typed>,
+        mut arguments: Vec<Argument<'a>>,
+    ) -> Checked<Call<'a>> {
+        if of == cx.symbols.string() {
+            // A string has no fields to initialize, so static methods stand for its constructors.
+            let methods = cx.symbols.find_methods(&of, "create", &|_, _| true);
+            let selected = select(cx, at, &Candidates::new(methods, of.clone(), Vec::new()), &mut arguments)?;
+            let callee = Callee::Method(Code::default(), cx.invoke(selected.method, false)?, of.clone());
+            return Ok(Call { at, callee, selected, arguments, result: of });
+        }
+        let (has_body, is_constant) =
+            creation.map_or((false, false), |creation| (creation.body.is_some(), creation.constant.is_some()));
+        let can_create = |id: &ClassId| {
+            let (class, declaration) = (cx.symbols.class(*id), cx.symbols.class(*id).declaration);
+            (declaration.kind == ClassKind::Enum) == is_constant
+                && if has_body { !declaration.modifiers.is_final } else { !class.is_abstract() }
+        };
+        let Some(id) = of.class().filter(can_create) else {
+            return cx.error(at, message!("java-abstract", name = cx.symbols.text(&of)));
+        };
+        let class = cx.symbols.class(id);
+        if is_diamond {
+            of = Type::Class(id, cx.inference.unknowns_for(cx.symbols, &class.type_parameters, &Type::clone).into());
+        }
+        let constructed = if class.is_interface() { cx.symbols.object() } else { of.clone() };
+        let selected = select(cx, at, &candidates(cx, at, &constructed, CONSTRUCTOR, Vec::new())?, &mut arguments)?;
+        Ok(Call { at, callee: Callee::Constructor(creation, outer.map(Box::new)), selected, arguments, result: of })
+    }
+
+    /// `this(…)` or `super(…)`.
+    pub fn delegate(cx: &mut Translator<'_, 'a>, at: Position, to: Type, arguments: &'a [Expression]) -> Checked<Code> {
+        let mut arguments = Argument::all(cx, arguments)?;
+        let selected = select(cx, at, &candidates(cx, at, &to, CONSTRUCTOR, Vec::new())?, &mut arguments)?;
+        let callee = Callee::Method(Op::Load(0).into(), cx.invoke(selected.method, false)?, to);
+        Ok(Call { at, callee, selected, arguments, result: Type::Void }.complete(cx, None)?.code)
+    }
+
+    /// If `wanted` cannot be met it is ignored here, and the caller's conversion reports it.
+    pub fn complete(mut self, cx: &mut Translator<'_, 'a>, wanted: Option<&Type>) -> Checked<Typed> {
+        let is_guess = wanted.is_none() && self.result.has_unknowns();
+        let wanted = wanted.filter(|_| self.result.has_unknowns());
+        if let Some(wanted) = wanted.filter(|wanted| wanted.is_reference()) {
+            cx.inference.try_subtype(cx.symbols, &self.result, wanted);
+        }
+        self.compile_functions(cx)?;
+        let typed = self.finish(cx, wanted)?;
+        // In a branch of an argument, other type arguments may yet be wanted.
+        Ok(Typed { branches: Vec::from_iter(is_guess.then(|| cx.symbols.erasure(&typed.of))), ..typed })
+    }
+
+    /// First those whose parameter types are known, since their results may say more about the others'
+    /// (JLS 18.5.2.2).
+    fn compile_functions(&mut self, cx: &mut Translator<'_, 'a>) -> Checked<()> {
+        for may_guess in [false, true] {
+            for (index, argument) in self.arguments.iter_mut().enumerate() {
+                let parameter = self.selected.parameter(index);
+                match argument {
+                    Argument::Call(inner) if !may_guess => inner.compile_functions(cx)?,
+                    Argument::Function(function) if may_guess || function.has_parameter_types(cx, parameter) => {
+                        *argument = Argument::Typed(function.compile(cx, parameter)?);
+                    }
+                    _ => {}
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Every call ends here, with its method and all of its types known.
+    fn finish(self, cx: &mut Translator<'_, 'a>, wanted: Option<&Type>) -> Checked<Typed> {
+        let Call { at, callee, mut selected, arguments, result } = self;
+        if let Some(primitive) = wanted.filter(|wanted| !wanted.is_reference() && cx.inference.is_open(&result)) {
+            cx.inference.try_subtype(cx.symbols, &result, &cx.symbols.boxed(primitive));
+        }
+        let method = selected.method;
+        selected.signature.throws.retain(|thrown| !cx.inference.is_bounded_only_above(thrown));
+        selected.signature = selected.signature.map(&mut |of| cx.inference.resolve(cx.symbols, of));
+        let (result, mut parts) = (cx.inference.resolve(cx.symbols, &result), 0);
+        let is_too_large = result.contains(&mut |_| {
+            parts += 1;
+            parts > TYPE_PARTS_MAX
+        });
+        if is_too_large {
+            return cx.error(at, message!("java-too-complex"));
+        }
+        let mut values = Vec::new();
+        for (index, argument) in arguments.into_iter().enumerate() {
+            let parameter = selected.parameter(index);
+            let typed = match argument {
+                Argument::Choice(_, choice) => cx.value(choice, Some(parameter))?,
+                Argument::Typed(typed) => typed,
+                Argument::Call(inner) => inner.finish(cx, Some(parameter))?,
+                Argument::Function(function) => function.compile(cx, parameter)?,
+            };
+            values.push(cx.pass(typed, parameter)?);
+        }
+        if selected.is_spread {
+            let last = selected.signature.parameters.len() - 1;
+            let rest = values.split_off(last);
+            values.push(cx.emitter.array_of(cx.symbols, selected.parameter(last), rest));
+        }
+        cx.thrown.add(cx.symbols, at, &selected.signature.throws);
+        let values = values.into_iter().fold(Code::default(), Code::then);
+        let declared = cx.symbols.method(method);
+        match callee {
+            Callee::Method(before, after, receiver) => Ok(Typed {
+                erased: Some(declared.signature.result.clone()).filter(Type::is_reference),
+                is_poly: declared.type_parameters.contains(&declared.signature.result),
+                described: cx
+                    .frame
+                    .has_lines()
+                    .then(|| format!("the return value of {}", cx.symbols.jvm_method_text(&receiver, method))),
+                ..Typed::new(at, code![before, values, after], cx.symbols.readable(&result))
+            }),
+            Callee::Constructor(creation, outer) => {
+                let call = code![values, cx.invoke(method, false)?];
+                construct(cx, at, result, creation, outer.map(|outer| *outer), call)
+            }
+        }
+    }
+}
+
+/// The object is created before the arguments in `call` are evaluated (JLS 15.9.4).
+fn construct<'a>(
+    cx: &mut Translator<'_, 'a>,
+    at: Position,
+    mut of: Type,
+    creation: Option<&'a Creation>,
+    outer: Option<Typed>,
+    call: Code,
+) -> Checked<Typed> {
+    let anonymous = creation
+        .and_then(|creation| creation.body.as_ref())
+        .map(|body| declare_class(cx, body, Some(of.clone())))
+        .transpose()?;
+    of = anonymous.map_or(of, Type::raw);
+    let mut code = allocate(cx, at, of.class().unwrap_or(cx.symbols.object_class()), outer)?;
+    // `Enum` has them in its first two fields.
+    if let Some((name, ordinal)) = creation.and_then(|creation| creation.constant.as_ref()) {
+        let name = Op::String(cx.emitter.string(&name.encode_utf16().collect::<Vec<_>>()));
+        code.push(code![
+            Op::Duplicate,
+            name,
+            Op::PutField(0),
+            Op::Duplicate,
+            Op::Push(Value::Int(*ordinal)),
+            Op::PutField(1)
+        ]);
+    }
+    let fields = anonymous.and_then(|class| cx.initialize_fields(class, Op::Duplicate));
+    Ok(Typed::new(at, code![code, Op::Duplicate, call, Op::Pop, fields], of))
+}

@@ -1,0 +1,183 @@
+//! Declares local classes, creates instances, and initializes a class before its first use.
+//!
+//! A class whose static fields are all constants needs no initialization, and only compiling a field's value tells
+//! whether it is one. So the emitter cannot decide this.
+
+use super::Translator;
+use super::expressions::Typed;
+use crate::java::bytecode::{Address, Op};
+use crate::java::compiler::Checked;
+use crate::java::compiler::emitter::{Body, Code, code};
+use crate::java::compiler::resolver::enclosing;
+use crate::java::compiler::symbols::{Class, ClassId, FieldId, MethodId, Symbols, Type};
+use crate::java::compiler::typing::CLASS_STEPS;
+use crate::java::syntax::tree::{ExpressionKind as Kind, *};
+use crate::message::message;
+
+/// Has all of its code compiled, since javac reports errors in unused code too.
+pub fn include_class(cx: &mut Translator<'_, '_>, class: ClassId) {
+    for method in cx.symbols.class(class).methods.iter().copied() {
+        if cx.symbols.method(method).declaration.body.is_some() {
+            cx.emitter.function(Body::Method(method));
+        }
+    }
+    for is_static in [false, true] {
+        cx.emitter.function(Body::Initializers { class, is_static });
+    }
+    // A debugger shows the static fields that can vary.
+    let mut statics = Vec::new();
+    for id in cx.symbols.class(class).fields.clone() {
+        let is_declared = |field: &Variable| field.modifiers.is_static && !field.modifiers.is_implied;
+        if cx.symbols.field(id).declaration.is_some_and(is_declared) && cx.constant_of(id).is_none() {
+            statics.push((id, Address::Static(cx.emitter.static_field(id))));
+        }
+    }
+    cx.emitter.show_fields(cx.symbols, class, &statics);
+}
+
+/// Enters a class that stands in code. `base` is the supertype of an anonymous one.
+pub fn declare_class<'a>(
+    cx: &mut Translator<'_, 'a>,
+    declaration: &'a ClassDeclaration,
+    base: Option<Type>,
+) -> Checked<ClassId> {
+    cx.inference.spend(CLASS_STEPS);
+    let classes = cx.resolver.add_class(cx.symbols, declaration, base)?;
+    if !cx.symbols.is_library_class(classes.start) {
+        cx.findings.unchecked.extend(classes.clone());
+    }
+    Ok(classes.start)
+}
+
+/// Leaves a new instance on the stack, with its hidden fields set. `outer` is an explicit enclosing instance.
+pub fn allocate(cx: &mut Translator<'_, '_>, at: Position, class: ClassId, outer: Option<Typed>) -> Checked<Code> {
+    let (mut code, mut given) = (Code::default(), None);
+    if let Some(outer) = outer {
+        let slot = cx.frame.slot();
+        code.push(code![cx.non_null(outer), Op::Store(slot)]);
+        given = Some(Code::from(Op::Load(slot)));
+    }
+    code.push(code![cx.initialize(class), Op::New(cx.emitter.instantiate(cx.symbols, class, None))]);
+    let symbols = &*cx.symbols;
+    let (mut instances, mut object) = (cx.resolver.enclosing(symbols), cx.frame.this().map(Op::Load));
+    for ancestor in symbols.class(class).ancestors.iter().copied() {
+        let Class { declaration, outer_field, place, is_local, captures, .. } = symbols.class(ancestor);
+        if let Some((field, wanted)) = outer_field.zip(place.class) {
+            // A member class is inherited, and a class in code is not (JLS 15.9.2).
+            let is_member = !is_local || symbols.class(wanted).nested.contains(&ancestor);
+            let found =
+                instances.iter().find(|(one, _)| *one == wanted || (is_member && symbols.inherits(*one, wanted)));
+            let implicit = || Some(Code::from(object).get_fields(symbols, &found?.1.as_ref()?.path));
+            let Some(instance) = given.take_if(|_| is_member).or_else(implicit) else {
+                return cx.error(at, message!("java-needs-outer", name = &*declaration.name));
+            };
+            code.push(code![Op::Duplicate, instance, Op::PutField(symbols.slot(field))]);
+        }
+        // Its superclass gets an instance from around its declaration (JLS 8.8.7.1).
+        (instances, object) = (enclosing(symbols, ancestor, true).split_off(1), Some(Op::Duplicate));
+        for (field, variable) in captures {
+            let local = cx.resolver.locals().iter().find(|local| local.variable == *variable);
+            let copy = || Some(cx.frame.load(symbols, &cx.resolver.copy_of(symbols, *variable)?));
+            let Some(value) = local.map(|local| Op::Load(local.slot).into()).or_else(copy) else {
+                return cx.error(at, message!("java-too-complex"));
+            };
+            code.push(code![Op::Duplicate, value, Op::PutField(symbols.slot(*field))]);
+        }
+    }
+    Ok(code)
+}
+
+/// What Java initializes before a class: its superclass, and then its interfaces that have a default method
+/// (JLS 12.4.2). An interface has nothing before it.
+pub fn initialized_before(symbols: &Symbols<'_>, class: ClassId) -> Vec<ClassId> {
+    let class = symbols.class(class);
+    let has_default = |id: &ClassId| {
+        let mut methods = symbols.class(*id).methods.iter().map(|method| symbols.method(*method));
+        symbols.class(*id).is_interface() && methods.any(|one| !one.is_static() && !one.is_abstract())
+    };
+    let direct = class.supertypes.iter().skip(1).filter_map(Type::class);
+    let interfaces = direct.flat_map(|one| symbols.class(one).ancestors.iter().rev()).copied().filter(has_default);
+    class.superclass().into_iter().chain(interfaces).filter(|_| !class.is_interface()).collect()
+}
+
+impl Translator<'_, '_> {
+    /// Calls a method whose arguments are on the stack. With `is_virtual`, the receiver's class chooses the code.
+    pub fn invoke(&mut self, id: MethodId, is_virtual: bool) -> Checked<Code> {
+        // The class that declares a static method is initialized, not the one that the call names (JLS 12.4.1).
+        let method = self.symbols.method(id);
+        let before = method.is_static().then_some(method.owner).map(|owner| self.initialize(owner));
+        Ok(code![before, self.emitter.call(self.symbols, id, is_virtual)?])
+    }
+
+    /// Calls a method of `steplog.Runtime17`.
+    pub fn runtime(&mut self, name: &str) -> Checked<Code> {
+        self.invoke(self.symbols.internal_method("Runtime17", name)?, false)
+    }
+
+    /// Runs the static initializers of a class and its supertypes, the first time.
+    pub fn initialize(&mut self, class: ClassId) -> Option<Op> {
+        self.needs_initialization(class).then(|| self.emitter.initialize(self.symbols, class))
+    }
+
+    fn needs_initialization(&mut self, class: ClassId) -> bool {
+        // Code in a class runs only after its initialization has begun.
+        let is_running = !self.symbols.class(class).is_interface()
+            && self.resolver.place().class.is_some_and(|own| self.symbols.inherits(own, class));
+        !is_running
+            && (self.has_initializers(class, true)
+                || initialized_before(self.symbols, class).into_iter().any(|other| self.needs_initialization(other)))
+    }
+
+    /// Runs the initializers of the instance fields that `class` declares.
+    pub fn initialize_fields(&mut self, class: ClassId, instance: Op) -> Option<Code> {
+        let body = self.has_initializers(class, false).then_some(Body::Initializers { class, is_static: false })?;
+        Some(code![instance, Op::Call(self.emitter.function(body)), Op::Pop])
+    }
+
+    fn has_initializers(&mut self, class: ClassId, is_static: bool) -> bool {
+        let class = self.symbols.class(class);
+        let has_block =
+            |member: &Member| matches!(member, Member::Initializer { is_static: own, .. } if *own == is_static);
+        class.declaration.members.iter().any(has_block)
+            || class.fields.clone().into_iter().any(|id| {
+                let field = self.symbols.field(id);
+                field.is_static() == is_static
+                    && field.declaration.is_some_and(|field| field.value.is_some())
+                    && (!is_static || self.constant_of(id).is_none())
+            })
+    }
+
+    /// The value of a `final` field with a constant initializer (JLS 15.29).
+    pub fn constant_of(&mut self, id: FieldId) -> Option<Constant> {
+        let field = self.symbols.field(id);
+        let (owner, of, is_static) = (field.owner, field.declared.clone(), field.is_static());
+        let value = field
+            .declaration
+            .filter(|field| field.modifiers.is_final)?
+            .value
+            .as_ref()
+            .filter(|value| may_be_constant(value))?;
+        if let Some(known) = self.variables.field_constant(id) {
+            return known.clone();
+        }
+        // A field whose value depends on itself is no constant.
+        self.variables.set_field_constant(id, None);
+        let mut inner = self.enter_class(owner, "", is_static);
+        let value = inner.value(value, Some(&of)).and_then(|value| inner.assigned(value, &of));
+        let constant = value.ok().and_then(|value| value.constant);
+        self.variables.set_field_constant(id, constant.clone());
+        constant
+    }
+}
+
+fn may_be_constant(expression: &Expression) -> bool {
+    match &expression.kind {
+        Kind::Constant(_) | Kind::Name(_) => true,
+        Kind::Field(inner, _) | Kind::Unary(_, inner) | Kind::Cast(_, inner) => may_be_constant(inner),
+        Kind::Binary(_, left, right) | Kind::ShortCircuit { left, right, .. } => {
+            may_be_constant(left) && may_be_constant(right)
+        }
+        Kind::Conditional(parts) => parts.iter().all(may_be_constant),
+        _ => false,
+    }
+}

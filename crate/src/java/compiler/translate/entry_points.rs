@@ -1,0 +1,65 @@
+//! The classes and functions that the machine itself uses, from which everything else is reached.
+
+use super::Translator;
+use super::lambdas::new_lambda;
+use crate::java::INTERNAL_PACKAGE;
+use crate::java::bytecode::{Known, Op, Primitive};
+use crate::java::compiler::Checked;
+use crate::java::compiler::emitter::{Code, code};
+use crate::java::compiler::symbols::Type;
+
+/// Also returns the function that runs `main`, if the program has one.
+pub fn entry_points(cx: &mut Translator<'_, '_>) -> Checked<(Known, Option<u32>)> {
+    Ok((known(cx)?, start(cx)?))
+}
+
+fn known(cx: &mut Translator<'_, '_>) -> Checked<Known> {
+    let mut class = |of: Type| match of.class() {
+        Some(class) => cx.emitter.instantiate(cx.symbols, class, None),
+        None => cx.emitter.class(cx.symbols, &of),
+    };
+    let (symbols, array) = (&*cx.symbols, |element: Type| Type::Array(element.into()));
+    let [boolean, integer, long] = [Primitive::Boolean, Primitive::Int, Primitive::Long].map(Type::Primitive);
+    // Arrays have its methods.
+    class(symbols.object());
+    Ok(Known {
+        string: class(symbols.string()),
+        boolean: class(symbols.boxed(&boolean)),
+        long: class(symbols.boxed(&long)),
+        integer: class(symbols.boxed(&integer)),
+        byte_array: class(array(Type::Primitive(Primitive::Byte))),
+        int_array: class(array(integer)),
+        object_array: class(array(symbols.object())),
+        string_array: class(array(symbols.string())),
+        run_thread: internal(cx, "Launcher", "runThread")?,
+        on_signal: internal(cx, "Launcher", "onSignal")?,
+        thread_name: internal(cx, "Debugger", "threadName")?,
+        object_text: internal(cx, "Debugger", "objectText")?,
+        float_text: internal(cx, "Debugger", "floatText")?,
+        double_text: internal(cx, "Debugger", "doubleText")?,
+        null_pointer: internal(cx, "Runtime17", "nullPointer")?,
+        division_by_zero: internal(cx, "Runtime17", "divisionByZero")?,
+        index_out_of_bounds: internal(cx, "Runtime17", "indexOutOfBounds")?,
+        negative_size: internal(cx, "Runtime17", "negativeSize")?,
+        class_cast: internal(cx, "Runtime17", "classCast")?,
+        array_store: internal(cx, "Runtime17", "arrayStore")?,
+        stack_overflow: internal(cx, "Runtime17", "stackOverflow")?,
+    })
+}
+
+fn start(cx: &mut Translator<'_, '_>) -> Checked<Option<u32>> {
+    let Some(main) = cx.symbols.main_method() else { return Ok(None) };
+    let call = code![Op::Load(1), cx.invoke(main, false)?];
+    let (run, interface) = (cx.emitter.add_glue(2, call), cx.symbols.required(INTERNAL_PACKAGE, "Main")?);
+    let object = new_lambda(cx, Type::raw(interface), 0, run)?;
+    let launch = Op::Call(internal(cx, "Launcher", "runMain")?);
+    Ok(Some(cx.emitter.add_glue(0, code![object, launch])))
+}
+
+/// A function that calls a static method of the library's own package.
+fn internal(cx: &mut Translator<'_, '_>, class: &str, name: &str) -> Checked<u32> {
+    let method = cx.symbols.internal_method(class, name)?;
+    let count = cx.symbols.method(method).signature.parameters.len() as u16;
+    let call = (0..count).map(Op::Load).fold(Code::default(), Code::then).then(cx.invoke(method, false)?);
+    Ok(cx.emitter.add_glue(count, call))
+}

@@ -1,0 +1,231 @@
+//! Compiles an expression to code that leaves its value on the stack.
+
+use super::Translator;
+use super::calls::Call;
+use super::lambdas::Functional;
+use super::operators;
+use super::statements::Statements;
+use super::variables::VariableAccess;
+use crate::java::arithmetic::convert;
+use crate::java::bytecode::{Op, Primitive, Value};
+use crate::java::compiler::Checked;
+use crate::java::compiler::emitter::{Code, code};
+use crate::java::compiler::resolver::{Instance, Local};
+use crate::java::compiler::symbols::{BOOLEAN, INT, Type};
+use crate::java::compiler::typing::Operand;
+use crate::java::syntax::tree::{ExpressionKind as Kind, *};
+use crate::message::message;
+
+/// A compiled expression.
+#[derive(Clone)]
+pub struct Typed {
+    pub at: Position,
+    pub code: Code,
+    pub of: Type,
+    pub constant: Option<Constant>,
+    /// All that is known about a value that came through a type variable. A use that needs more checks it.
+    pub erased: Option<Type>,
+    /// What the JVM calls it when it is null.
+    pub described: Option<String>,
+    /// The variables of patterns that have a value when it is false, and when it is true (JLS 6.3.1).
+    pub bindings: [Vec<Local>; 2],
+    /// Whether its type depends on its target, so that a conditional around it is not numeric.
+    pub is_poly: bool,
+    /// The types of the branches of a `switch` or conditional, if a target converts each by itself.
+    pub branches: Vec<Type>,
+}
+
+impl Typed {
+    pub fn new(at: Position, code: impl Into<Code>, of: Type) -> Typed {
+        Typed {
+            at,
+            code: code.into(),
+            of,
+            constant: None,
+            erased: None,
+            described: None,
+            bindings: Default::default(),
+            is_poly: false,
+            branches: Vec::new(),
+        }
+    }
+
+    pub fn number(at: Position, of: Primitive, value: Value) -> Typed {
+        Typed { constant: Some(Constant::Number(of, value)), ..Typed::new(at, Op::Push(value), Type::Primitive(of)) }
+    }
+
+    pub fn operand(&self) -> Operand<'_> {
+        Operand { of: &self.of, constant: self.constant.as_ref() }
+    }
+
+    pub fn alternatives(&self) -> Vec<Type> {
+        if self.branches.is_empty() { vec![self.of.clone()] } else { self.branches.clone() }
+    }
+
+    /// From one primitive type to another.
+    pub fn converted(self, to: Primitive) -> Typed {
+        match self.constant {
+            _ if self.of.primitive() == Some(to) => self,
+            // The value of a `yield` has its code elsewhere.
+            Some(Constant::Number(_, value)) if self.code.len() > 0 => Typed::number(self.at, to, convert(value, to)),
+            _ => Typed::new(self.at, self.code.then(Op::Convert(to)), Type::Primitive(to)),
+        }
+    }
+}
+
+/// What stands before a dot.
+pub enum Qualifier {
+    Type(Type),
+    Value(Typed),
+    /// The instance, as its supertype.
+    Super(Typed),
+}
+
+impl Qualifier {
+    /// The type whose members follow the dot.
+    pub fn of(&self) -> &Type {
+        let (Qualifier::Type(of) | Qualifier::Value(Typed { of, .. }) | Qualifier::Super(Typed { of, .. })) = self;
+        of
+    }
+}
+
+impl<'a> Translator<'_, 'a> {
+    pub fn condition(&mut self, condition: &'a Expression) -> Checked<Typed> {
+        let typed = self.value(condition, Some(&BOOLEAN))?;
+        self.assigned(typed, &BOOLEAN)
+    }
+
+    /// As the value of a variable of that type.
+    pub fn expression_as(&mut self, expression: &'a Expression, of: &Type) -> Checked<Code> {
+        let typed = self.value(expression, Some(of))?;
+        self.assign(typed, of)
+    }
+
+    /// For its effect only.
+    pub fn effect(&mut self, expression: &'a Expression) -> Checked<Code> {
+        match &expression.kind {
+            Kind::Assign { operator, target, value, .. } => {
+                Ok(VariableAccess::assignment(self, *operator, target, value, None)?.code)
+            }
+            _ => Ok(self.expression(expression, None)?.code.then(Op::Pop)),
+        }
+    }
+
+    pub fn value(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
+        let typed = self.expression(expression, wanted)?;
+        if typed.of == Type::Void { self.error(typed.at, message!("java-void-value")) } else { Ok(typed) }
+    }
+
+    /// `wanted` guides inference. The result is not converted to it.
+    pub fn expression(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
+        self.nested(expression.at, |this| this.expression_kind(expression, wanted))
+    }
+
+    fn expression_kind(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
+        let at = expression.at;
+        match &expression.kind {
+            Kind::Constant(constant) => Ok(self.constant(at, constant.clone())),
+            Kind::Null => Ok(Typed::new(at, Op::Push(Value::Null), Type::Null)),
+            Kind::Name(_) | Kind::Field(..) | Kind::Index(..) => {
+                VariableAccess::new(self, expression).map(|variable| variable.read(self))
+            }
+            Kind::This(class) => {
+                self.resolver.this(self.symbols, at, class.as_ref()).map(|this| self.instance(at, &this))
+            }
+            Kind::Super(_) | Kind::Type(_) => self.error(at, message!("java-not-a-value")),
+            Kind::ClassLiteral(name) => self.class_literal(at, name),
+            Kind::Call { .. } | Kind::New(_) => {
+                Call::begin(self, expression).and_then(|call| call.complete(self, wanted))
+            }
+            Kind::NewArray { of, lengths } => self.new_array(at, of, lengths),
+            Kind::Elements { of, items } => self.elements(at, of.as_ref(), items, wanted),
+            Kind::Unary(operator, operand) => operators::unary(self, at, *operator, operand),
+            Kind::Binary(operator, left, right) => operators::binary_expression(self, at, *operator, left, right),
+            Kind::ShortCircuit { ends_with, left, right } => {
+                operators::short_circuit(self, at, *ends_with, left, right)
+            }
+            Kind::Assign { operator, target, value, yields_old } => {
+                VariableAccess::assignment(self, *operator, target, value, Some(*yields_old))
+            }
+            Kind::Conditional(parts) => operators::conditional(self, at, parts, wanted),
+            Kind::Cast(to, operand) => self.cast_expression(to, operand),
+            Kind::InstanceOf(operand, of, name) => operators::instance_of(self, at, operand, of, name.as_ref()),
+            Kind::Lambda(_) | Kind::Reference(..) => Functional::new(self, expression)
+                .and_then(|function| function.compile(self, wanted.unwrap_or(&Type::Null))),
+            Kind::Switch(switch) => Statements::switch_expression(self, at, switch, wanted),
+        }
+    }
+
+    pub fn qualifier(&mut self, expression: &'a Expression) -> Checked<Qualifier> {
+        let at = expression.at;
+        let named = match (&expression.kind, expression.path()) {
+            (Kind::Super(class), _) => {
+                let (this, of) = self.resolver.super_instance(self.symbols, at, class.as_ref())?;
+                return Ok(Qualifier::Super(Typed { of, ..self.instance(at, &this) }));
+            }
+            (Kind::Type(name), _) => Some(self.resolver.resolve_type(self.symbols, name)?),
+            (_, Some(path)) => self.resolver.qualifying_type(self.symbols, at, &path)?,
+            _ => None,
+        };
+        match named {
+            Some(of) => Ok(Qualifier::Type(of)),
+            None => self.value(expression, None).map(Qualifier::Value),
+        }
+    }
+
+    pub fn constant(&mut self, at: Position, constant: Constant) -> Typed {
+        let text = match &constant {
+            Constant::Number(of, value) => return Typed::number(at, *of, *value),
+            Constant::Text(text) => text,
+        };
+        self.inference.spend(text.len() / 8);
+        let op = Op::String(self.emitter.string(text));
+        Typed { constant: Some(constant), ..Typed::new(at, op, self.symbols.string()) }
+    }
+
+    pub fn instance(&self, at: Position, Instance { class, path }: &Instance) -> Typed {
+        let typed = Typed::new(at, self.frame.load(self.symbols, path), self.symbols.own_type(*class));
+        Typed { described: Some("\"this\"".into()), ..typed }
+    }
+
+    fn class_literal(&mut self, at: Position, name: &TypeName) -> Checked<Typed> {
+        let of = self.resolver.resolve_type(self.symbols, name)?;
+        // `int.class` is a `Class<Integer>` (JLS 15.8.2).
+        let argument = if of == Type::Void { self.symbols.lang("Void")? } else { self.symbols.boxed(&of) };
+        Ok(Typed::new(
+            at,
+            self.class_object(&of)?,
+            Type::Class(self.symbols.required("java.lang", "Class")?, [argument].into()),
+        ))
+    }
+
+    pub fn class_object(&mut self, of: &Type) -> Checked<Code> {
+        let number = Value::Int(self.emitter.class(self.symbols, of) as i32);
+        Ok(code![
+            Op::Push(number),
+            self.invoke(self.symbols.required_method(&self.symbols.lang("Class")?, "of", None)?, false)?
+        ])
+    }
+
+    fn new_array(&mut self, at: Position, of: &TypeName, lengths: &'a [Expression]) -> Checked<Typed> {
+        let (of, mut code) = (self.resolver.resolve_type(self.symbols, of)?, Code::default());
+        for length in lengths {
+            code.push(self.expression_as(length, &INT)?);
+        }
+        let op = Op::NewArray { class: self.emitter.class(self.symbols, &of), dimensions: lengths.len() as u8 };
+        Ok(Typed::new(at, code.then(op), of))
+    }
+
+    fn elements(
+        &mut self,
+        at: Position,
+        of: Option<&TypeName>,
+        items: &'a [Expression],
+        wanted: Option<&Type>,
+    ) -> Checked<Typed> {
+        let of = of.map(|of| self.resolver.resolve_type(self.symbols, of)).transpose()?.or_else(|| wanted.cloned());
+        let Some(Type::Array(element)) = of else { return self.error(at, message!("java-not-an-array")) };
+        let items = items.iter().map(|item| self.expression_as(item, &element)).collect::<Checked<_>>()?;
+        Ok(Typed::new(at, self.emitter.array_of(self.symbols, &element, items), Type::Array(element)))
+    }
+}

@@ -1,0 +1,265 @@
+//! Compiles lambdas and method references. Each becomes a class whose fields hold what it captures.
+
+use super::Translator;
+use super::calls::{Argument, Call};
+use super::expressions::{Qualifier, Typed};
+use super::statements::Statements;
+use crate::java::bytecode::{Op, Value};
+use crate::java::compiler::Checked;
+use crate::java::compiler::emitter::{Code, Step, code};
+use crate::java::compiler::resolver::Local;
+use crate::java::compiler::symbols::{INT, MethodId, Signature, Type};
+use crate::java::compiler::typing::{CLASS_STEPS, Shape};
+use crate::java::syntax::tree::{ExpressionKind as Kind, *};
+use crate::message::message;
+
+/// A lambda or method reference whose interface is not known yet.
+pub struct Functional<'a> {
+    at: Position,
+    kind: Form<'a>,
+    shape: Shape,
+}
+
+enum Form<'a> {
+    Lambda(&'a Lambda),
+    Reference(Box<Qualifier>, &'a Name),
+    /// A conditional with one in a branch.
+    Choice(&'a Expression),
+}
+
+pub fn is_functional(expression: &Expression) -> bool {
+    match &expression.kind {
+        Kind::Conditional(parts) => parts[1..].iter().any(is_functional),
+        kind => matches!(kind, Kind::Lambda(_) | Kind::Reference(..)),
+    }
+}
+
+impl<'a> Functional<'a> {
+    pub fn new(cx: &mut Translator<'_, 'a>, expression: &'a Expression) -> Checked<Functional<'a>> {
+        let mut shape = Shape { arities: Vec::new(), may_be_void: true, may_have_result: true };
+        let kind = match &expression.kind {
+            Kind::Lambda(lambda) => {
+                shape.arities.push(lambda.parameters.len());
+                (shape.may_be_void, shape.may_have_result) = match &lambda.body {
+                    // `() -> list.add(x)` fits `Runnable` too, and its value is dropped (JLS 15.27.3).
+                    LambdaBody::Expression(body) => (body.has_effect(), true),
+                    LambdaBody::Block { is_void, has_result, .. } => (*is_void, *has_result),
+                };
+                Form::Lambda(lambda)
+            }
+            Kind::Reference(of, name) => {
+                let of = cx.qualifier(of)?;
+                // An unknown name fits anything, and is reported when it is compiled.
+                let methods = referenced_methods(cx, &of, name);
+                if !methods.iter().any(|(.., is_variadic)| *is_variadic) {
+                    shape.arities.extend(methods.iter().map(|(_, parameters, _)| parameters.len()));
+                }
+                Form::Reference(of.into(), name)
+            }
+            _ => Form::Choice(expression),
+        };
+        Ok(Functional { at: expression.at, kind, shape })
+    }
+
+    pub fn shape(&self) -> &Shape {
+        &self.shape
+    }
+
+    /// First adds what the function itself says about them: a lambda's declared types, or those of the only method.
+    pub fn has_parameter_types(&self, cx: &mut Translator<'_, 'a>, interface: &Type) -> bool {
+        let Some(Signature { parameters, .. }) = cx.inference.function_type(cx.symbols, interface) else {
+            return false;
+        };
+        let own: Vec<Option<Type>> = match &self.kind {
+            Form::Lambda(lambda) => {
+                lambda.parameters.iter().map(|one| cx.symbols.declared_type(one, cx.resolver.place()).ok()).collect()
+            }
+            Form::Reference(of, name) => match &referenced_methods(cx, of, name)[..] {
+                [(method, own, false)] if cx.symbols.method(*method).type_parameters.is_empty() => {
+                    own.iter().cloned().map(Some).collect()
+                }
+                _ => Vec::new(),
+            },
+            Form::Choice(_) => Vec::new(),
+        };
+        for (parameter, own) in parameters.iter().zip(own) {
+            if let Some(own) = own.filter(|_| cx.inference.is_open(parameter)) {
+                cx.inference.try_subtype(cx.symbols, parameter, &cx.symbols.boxed(&own));
+            }
+        }
+        !parameters.iter().any(|parameter| cx.inference.is_open(parameter))
+    }
+
+    /// The type of the result fits any reference, since it has been checked here.
+    pub fn compile(&self, cx: &mut Translator<'_, 'a>, interface: &Type) -> Checked<Typed> {
+        let (at, mut interface) = (self.at, cx.inference.current(interface.without_wildcard()));
+        if matches!(interface, Type::Unknown(_)) {
+            interface = cx.inference.resolve(cx.symbols, &interface);
+        }
+        let Some(mut signature) = cx.inference.function_type(cx.symbols, &interface).filter(|one| self.shape.fits(one))
+        else {
+            return cx.error(at, message!("java-not-functional", wanted = cx.symbols.text(&interface)));
+        };
+        cx.inference.spend(CLASS_STEPS);
+        self.has_parameter_types(cx, &interface);
+        signature.parameters = signature
+            .parameters
+            .iter()
+            .map(|of| cx.inference.resolve(cx.symbols, of))
+            .map(|of| cx.symbols.readable(&of))
+            .collect();
+        let (this, locals, receiver) = match &self.kind {
+            Form::Lambda(lambda) => (cx.frame.this(), cx.resolver.captured_locals(cx.symbols, &lambda.mentioned), None),
+            Form::Reference(of, name) => match &**of {
+                // Unlike in a lambda, the receiver is evaluated and checked for null at once (JLS 15.13.3).
+                Qualifier::Value(object) | Qualifier::Super(object) => {
+                    (None, Vec::new(), Some(cx.non_null(object.clone())))
+                }
+                // An inner or local class needs what is around it.
+                Qualifier::Type(Type::Class(class, _)) if &***name == CONSTRUCTOR => {
+                    let name = cx.symbols.class(*class).declaration.name.clone();
+                    (cx.frame.this(), cx.resolver.captured_locals(cx.symbols, &[name]), None)
+                }
+                Qualifier::Type(_) => (None, Vec::new(), None),
+            },
+            Form::Choice(choice) => return Ok(Typed::new(at, cx.expression_as(choice, &interface)?, Type::Null)),
+        };
+        let loads = this.into_iter().chain(locals.iter().map(|local| local.slot)).map(|slot| Op::Load(slot).into());
+        let captured: Vec<Code> = receiver.into_iter().chain(loads).collect();
+        let parameters = signature.parameters.len();
+        let mut inner = cx.enter(cx.resolver.place().clone(), cx.frame.lambda(parameters, this.is_some()));
+        let body = inner.nested(at, |inner| self.body(inner, &signature, &locals))?;
+        let function = inner.finish(at, 1 + parameters, body, &signature.throws)?;
+        let number = cx.emitter.add_function(function);
+        let mut code = new_lambda(cx, cx.symbols.erasure(&interface), captured.len(), number)?;
+        // What it uses must be assigned before the lambda, not only before its call (JLS 15.27.2).
+        for Local { name, slot, variable, .. } in locals.iter().filter(|local| !local.is_captured) {
+            let used = cx.variables.captured_at(*variable).filter(|_| cx.variables.starts_unset(*variable));
+            code.push(used.map(|at| Step::Use(*slot, at, name.clone())));
+        }
+        for (slot, value) in (0..).zip(captured) {
+            code.push(code![Op::Duplicate, value, Op::PutField(slot)]);
+        }
+        Ok(Typed::new(at, code, Type::Null))
+    }
+
+    /// Slot 0 is the lambda's object. The code begins by copying its fields to locals.
+    fn body(&self, cx: &mut Translator<'_, 'a>, signature: &Signature, locals: &[Local]) -> Checked<Code> {
+        let (at, mut code) = (self.at, Code::default());
+        for (slot, of) in (1..).zip(&signature.parameters) {
+            if of.is_reference() && cx.symbols.erasure(of) != cx.symbols.object() {
+                code.push(code![Op::Load(slot), Op::Cast(cx.emitter.class(cx.symbols, of)), Op::Pop]);
+            }
+        }
+        let mut slots = Vec::from_iter(cx.frame.this());
+        for Local { name, of, variable, .. } in locals.iter().cloned() {
+            slots.push(cx.add_local(name, of, variable, true).slot);
+        }
+        for (field, slot) in (0..).zip(slots) {
+            code.push(code![Op::Load(0), Op::GetField(field), Op::Store(slot)]);
+        }
+        let body = match &self.kind {
+            Form::Reference(of, name) => referenced_call(cx, at, of, name, signature)?,
+            Form::Choice(_) => return cx.error(at, message!("java-not-a-value")),
+            Form::Lambda(Lambda { parameters, body, .. }) => {
+                for ((slot, parameter), of) in (1..).zip(parameters).zip(&signature.parameters) {
+                    let declared = parameter
+                        .declared
+                        .as_ref()
+                        .map_or(Ok(of.clone()), |name| cx.resolver.resolve_type(cx.symbols, name))?;
+                    let value = cx.cast(Typed::new(parameter.at, Op::Load(slot), of.clone()), &declared)?.code;
+                    code.push(code![value, Op::Store(cx.declare_variable(parameter, declared)?.slot)]);
+                }
+                match body {
+                    LambdaBody::Block { statements, .. } => {
+                        return Ok(code.then(Statements::function_body(cx, &signature.result, statements, at)?));
+                    }
+                    LambdaBody::Expression(body) if signature.result == Type::Void => {
+                        Typed::new(at, code![cx.effect(body)?, Op::Push(Value::Null)], Type::Void)
+                    }
+                    LambdaBody::Expression(body) => cx.expression(body, Some(&signature.result))?,
+                }
+            }
+        };
+        let line = cx.line(body.at, matches!(self.kind, Form::Lambda(_)));
+        Ok(code![
+            code,
+            line,
+            if signature.result == Type::Void { body.code } else { cx.assign(body, &signature.result)? },
+            Op::Return
+        ])
+    }
+}
+
+pub fn new_lambda(cx: &mut Translator<'_, '_>, interface: Type, fields: usize, function: u32) -> Checked<Code> {
+    let class = cx.symbols.add_lambda(cx.resolver.place().clone(), interface, fields)?;
+    Ok(code![cx.initialize(class), Op::New(cx.emitter.instantiate(cx.symbols, class, Some(function)))])
+}
+
+/// Each with the parameters that an interface must have for it, and whether it is variadic.
+fn referenced_methods(cx: &Translator<'_, '_>, of: &Qualifier, name: &str) -> Vec<(MethodId, Vec<Type>, bool)> {
+    let receiver = of.of();
+    let methods = cx
+        .resolver
+        .accessible_methods(cx.symbols, receiver, name)
+        .into_iter()
+        .filter(|_| name != CONSTRUCTOR || *receiver != cx.symbols.string());
+    let with_parameters = |id: MethodId| {
+        let method = cx.symbols.method(id);
+        let is_unbound = matches!(of, Qualifier::Type(_)) && !method.is_static() && name != CONSTRUCTOR;
+        let parameters =
+            is_unbound.then(|| receiver.clone()).into_iter().chain(cx.symbols.signature(id, receiver).parameters);
+        (id, parameters.collect(), method.declaration.is_variadic)
+    };
+    methods
+        .filter(|id| !matches!(receiver, Type::Array(_)) && !cx.symbols.method(*id).is_removed())
+        .map(with_parameters)
+        .collect()
+}
+
+fn referenced_call(
+    cx: &mut Translator<'_, '_>,
+    at: Position,
+    of: &Qualifier,
+    name: &Name,
+    signature: &Signature,
+) -> Checked<Typed> {
+    let values: Vec<Typed> =
+        (1..).zip(&signature.parameters).map(|(slot, of)| Typed::new(at, Op::Load(slot), of.clone())).collect();
+    let arguments = |skipped: usize| values.iter().skip(skipped).cloned().map(Argument::Typed).collect();
+    let bound = |object: &Typed| Typed::new(at, code![Op::Load(0), Op::GetField(0)], object.of.clone());
+    let call = match (of, values.first()) {
+        (Qualifier::Value(object), _) => {
+            Call::of_method(cx, at, Qualifier::Value(bound(object)), name, Vec::new(), arguments(0))?
+        }
+        (Qualifier::Super(object), _) => {
+            Call::of_method(cx, at, Qualifier::Super(bound(object)), name, Vec::new(), arguments(0))?
+        }
+        (Qualifier::Type(array @ Type::Array(_)), Some(length)) if &**name == CONSTRUCTOR => {
+            let create = Op::NewArray { class: cx.emitter.class(cx.symbols, array), dimensions: 1 };
+            return Ok(Typed::new(at, cx.assign(length.clone(), &INT)?.then(create), array.clone()));
+        }
+        (Qualifier::Type(class), _) if &**name == CONSTRUCTOR => {
+            Call::of_constructor(cx, at, class.clone(), class.parts().is_empty(), None, None, arguments(0))?
+        }
+        // `C::m` is a static method that takes every parameter, or else a method of the first one (JLS 15.13.1).
+        (Qualifier::Type(class), first) => {
+            let mark = cx.inference.mark();
+            match (Call::of_method(cx, at, Qualifier::Type(class.clone()), name, Vec::new(), arguments(0)), first) {
+                (Err(_), Some(first))
+                    if cx.inference.is_convertible(cx.symbols, &first.of, &cx.symbols.erasure(class), true) =>
+                {
+                    cx.inference.undo(mark);
+                    let receiver = cx.boxed(first.clone())?;
+                    let of = class
+                        .class()
+                        .and_then(|class| cx.symbols.as_ancestor(&receiver.of, class))
+                        .unwrap_or_else(|| class.clone());
+                    Call::of_method(cx, at, Qualifier::Value(Typed { of, ..receiver }), name, Vec::new(), arguments(1))?
+                }
+                (call, _) => call?,
+            }
+        }
+    };
+    call.complete(cx, Some(&signature.result).filter(|result| **result != Type::Void))
+}

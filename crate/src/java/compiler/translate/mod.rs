@@ -1,0 +1,160 @@
+//! Walks a function's syntax tree, and has each construct resolved, typed and emitted.
+//!
+//! A [`Translator`] lasts for one function, and compiles its expressions. A construct with state of its own has a type
+//! that borrows it as `cx`: [`statements::Statements`], [`calls::Call`], [`lambdas::Functional`] and
+//! [`variables::VariableAccess`]. They call each other as the grammar nests.
+
+mod calls;
+mod classes;
+mod conversions;
+mod entry_points;
+mod expressions;
+mod functions;
+mod lambdas;
+mod operators;
+mod overloads;
+mod statements;
+mod variables;
+
+pub use self::classes::include_class;
+pub use self::entry_points::entry_points;
+pub use self::functions::function;
+
+use super::emitter::{Code, Emitter, Frame, code};
+use super::resolver::{Local, Resolver};
+use super::symbols::{ClassId, Place, Symbols, Type, VariableId};
+use super::typing;
+use super::typing::{EXPRESSION_STEPS, Inference, Thrown, Variables};
+use super::{Checked, Error};
+use crate::java::bytecode::{Function, Op};
+use crate::java::completion::Completion;
+use crate::java::syntax::tree::{Name, Position, Variable};
+use crate::message::{Message, message};
+
+/// The parser's limit, with room for constants that use other constants.
+const DEPTH_MAX: usize = 200;
+
+/// What the functions so far have yielded besides their code.
+#[derive(Default)]
+pub struct Findings {
+    pub errors: Vec<Error>,
+    /// The classes of the program that are still to be checked.
+    pub unchecked: Vec<ClassId>,
+    /// Present if it compiles only to find these.
+    pub completions: Option<Vec<Completion>>,
+}
+
+pub struct Translator<'c, 'a> {
+    symbols: &'c mut Symbols<'a>,
+    inference: &'c mut Inference,
+    variables: &'c mut Variables,
+    emitter: &'c mut Emitter,
+    findings: &'c mut Findings,
+    resolver: Resolver,
+    frame: Frame,
+    thrown: Thrown,
+    /// The class whose `final` fields it may assign, in a constructor or an initializer.
+    initializes: Option<ClassId>,
+    /// Of the recursion, which continues in lambdas and in the constants that a constant uses.
+    depth: usize,
+}
+
+impl<'c, 'a> Translator<'c, 'a> {
+    /// For code outside any class.
+    pub fn new(
+        symbols: &'c mut Symbols<'a>,
+        inference: &'c mut Inference,
+        variables: &'c mut Variables,
+        emitter: &'c mut Emitter,
+        findings: &'c mut Findings,
+    ) -> Self {
+        let (resolver, frame, thrown) = Default::default();
+        Translator {
+            symbols,
+            inference,
+            variables,
+            emitter,
+            findings,
+            resolver,
+            frame,
+            thrown,
+            initializes: None,
+            depth: 0,
+        }
+    }
+
+    /// For another function, which shares no local state with this one.
+    fn enter(&mut self, place: Place, frame: Frame) -> Translator<'_, 'a> {
+        let resolver = Resolver::new(place, frame.this().is_some(), frame.has_lines());
+        let outside = Translator::new(self.symbols, self.inference, self.variables, self.emitter, self.findings);
+        Translator { resolver, frame, depth: self.depth, ..outside }
+    }
+
+    /// For the initializers of a class.
+    fn enter_class(&mut self, class: ClassId, method: &str, is_static: bool) -> Translator<'_, 'a> {
+        let last_line = self.emitter.file_of(self.symbols, class).map(|file| file.last_line);
+        self.enter(self.symbols.inside(class), Frame::new(method, !is_static, last_line))
+    }
+
+    fn finish(self, at: Position, parameters: usize, code: Code, throws: &[Type]) -> Checked<Function> {
+        let place = self.resolver.place();
+        let too_complex = || place.error(at, message!("java-too-complex"));
+        self.thrown.check(self.symbols, place, throws)?;
+        if self.inference.spend(code.analysis_steps()) {
+            return Err(too_complex());
+        }
+        if let Some((at, name)) = code.unassigned_use() {
+            return self.error(at, message!("java-unassigned", name = &*name));
+        }
+        let code = code![self.line(at, false), code];
+        self.frame.finish(self.symbols, self.emitter, place.class, parameters, code).ok_or_else(too_complex)
+    }
+
+    fn error<T>(&self, at: Position, message: Message) -> Checked<T> {
+        Err(self.resolver.place().error(at, message))
+    }
+
+    fn nested<T>(&mut self, at: Position, compile: impl FnOnce(&mut Self) -> Checked<T>) -> Checked<T> {
+        if self.depth > DEPTH_MAX || self.inference.spend(EXPRESSION_STEPS) {
+            return self.error(at, message!("java-too-complex"));
+        }
+        self.depth += 1;
+        let compiled = compile(self);
+        self.depth -= 1;
+        compiled
+    }
+
+    /// A debugger stops there if it `is_statement`.
+    fn line(&self, at: Position, is_statement: bool) -> Option<Op> {
+        self.frame.line(at, is_statement, self.resolver.locals().last().map(|local| local.shown))
+    }
+
+    /// Gives it a slot, and brings it into scope.
+    fn add_local(&mut self, name: Name, of: Type, variable: VariableId, is_captured: bool) -> Local {
+        let (slot, shown) = self.frame.add_variable(&name, &of, self.resolver.locals().last().map(|local| local.shown));
+        let local = Local { name, of, slot, variable, is_captured, shown };
+        self.resolver.add_locals(std::slice::from_ref(&local));
+        local
+    }
+
+    fn declare(&mut self, at: Position, name: &Name, of: Type, is_final: bool) -> Checked<Local> {
+        // A local variable may shadow a field, but no other local variable (JLS 6.4).
+        if !name.is_empty() && self.resolver.local(name).is_some() {
+            return self.error(at, message!("java-duplicate", name = &**name));
+        }
+        let variable = self.variables.declare(is_final);
+        Ok(self.add_local(name.clone(), of, variable, false))
+    }
+
+    fn declare_variable(&mut self, variable: &Variable, of: Type) -> Checked<Local> {
+        typing::check_annotations(self.symbols, &variable.modifiers, self.resolver.place())?;
+        self.declare(variable.at, &variable.name, of, variable.modifiers.is_final)
+    }
+
+    /// With the variables of patterns in scope. They and what is declared within are forgotten afterwards.
+    fn scoped<T>(&mut self, bindings: &[Local], compile: impl FnOnce(&mut Self) -> Checked<T>) -> Checked<T> {
+        let mark = self.resolver.mark();
+        self.resolver.add_locals(bindings);
+        compile(self).inspect(|_| self.resolver.restore(mark))
+    }
+}

@@ -1,0 +1,198 @@
+//! Compiles unary, binary and conditional operators, and evaluates them on constants.
+
+use super::Translator;
+use super::expressions::Typed;
+use crate::java::arithmetic::apply;
+use crate::java::bytecode::{Native, Op, Operator, Primitive, Value};
+use crate::java::compiler::Checked;
+use crate::java::compiler::emitter::{Code, code};
+use crate::java::compiler::symbols::{BOOLEAN, INT, Type};
+use crate::java::compiler::typing;
+use crate::java::syntax::tree::*;
+use crate::message::message;
+
+/// A class file's limit. Constants could otherwise double in size with each line.
+const CONSTANT_LENGTH_MAX: usize = 65_535;
+
+pub fn unary<'a>(
+    cx: &mut Translator<'_, 'a>,
+    at: Position,
+    operator: Unary,
+    operand: &'a Expression,
+) -> Checked<Typed> {
+    if operator == Unary::Not {
+        let Typed { code, constant, bindings: [when_false, when_true], .. } = cx.condition(operand)?;
+        return Ok(match constant {
+            Some(Constant::Number(of, value)) => Typed::number(at, of, (value == false.into()).into()),
+            _ => Typed { bindings: [when_true, when_false], ..Typed::new(at, code.then(Op::Not), BOOLEAN) },
+        });
+    }
+    // Multiplying by -1 also negates a zero, which subtracting from 0 would not (JLS 15.15.4).
+    let (operator, by) = match operator {
+        Unary::Complement => (Operator::Xor, -1),
+        _ => (Operator::Multiply, if operator == Unary::Minus { -1 } else { 1 }),
+    };
+    let (operand, by) = (cx.value(operand, None)?, Typed::number(at, Primitive::Int, Value::Int(by)));
+    if cx.symbols.unboxed(&operand.of).is_none_or(|of| of == Primitive::Boolean) {
+        return cx.error(at, message!("java-incompatible", found = cx.symbols.text(&operand.of), wanted = "int"));
+    }
+    binary(cx, at, operator, operand, by)
+}
+
+pub fn binary_expression<'a>(
+    cx: &mut Translator<'_, 'a>,
+    at: Position,
+    operator: Operator,
+    left: &'a Expression,
+    right: &'a Expression,
+) -> Checked<Typed> {
+    let (left, right) = (cx.value(left, None)?, cx.value(right, None)?);
+    binary(cx, at, operator, left, right)
+}
+
+pub fn binary(
+    cx: &mut Translator<'_, '_>,
+    at: Position,
+    operator: Operator,
+    left: Typed,
+    right: Typed,
+) -> Checked<Typed> {
+    use Operator::*;
+    if operator == Add && [&left, &right].iter().any(|side| cx.symbols.erasure(&side.of) == cx.symbols.string()) {
+        return concatenation(cx, at, left, right);
+    }
+    // Two boxes are compared by identity. One is unboxed only if the other side is primitive (JLS 15.21).
+    if matches!(operator, Equal | NotEqual) && left.of.is_reference() && right.of.is_reference() {
+        cx.check_castable(&left, &right.of)?;
+        return Ok(Typed::new(at, code![left.code, right.code, Op::Binary(operator)], BOOLEAN));
+    }
+    let operands = cx.symbols.unboxed(&left.of).zip(cx.symbols.unboxed(&right.of));
+    let Some((of, result)) = operands.and_then(|(left, right)| typing::operator_types(operator, left, right)) else {
+        let symbol = OPERATORS.iter().find(|(known, ..)| *known == operator).map_or("", |(_, symbol, _)| symbol);
+        return cx.error(
+            at,
+            message!(
+                "java-operand-types",
+                symbol,
+                left = cx.symbols.text(&left.of),
+                right = cx.symbols.text(&right.of)
+            ),
+        );
+    };
+    let [left, right] = [left, right].map(|side| cx.unbox(side).converted(of));
+    // `1 / 0` is no constant, and throws when it runs (JLS 15.29).
+    if let (Some(Constant::Number(_, left)), Some(Constant::Number(_, right))) = (&left.constant, &right.constant)
+        && let Some(value) = apply(operator, *left, *right)
+    {
+        return Ok(Typed::number(at, result, value));
+    }
+    Ok(Typed::new(at, code![left.code, right.code, Op::Binary(operator)], Type::Primitive(result)))
+}
+
+fn concatenation(cx: &mut Translator<'_, '_>, at: Position, left: Typed, right: Typed) -> Checked<Typed> {
+    let texts = constant_text(&left).zip(constant_text(&right)).map(|(left, right)| [left, right].concat());
+    if let Some(text) = texts.filter(|text| text.len() <= CONSTANT_LENGTH_MAX) {
+        return Ok(cx.constant(at, Constant::Text(text)));
+    }
+    let code = code![as_text(cx, left)?, as_text(cx, right)?, Op::Native(Native::Concat)];
+    Ok(Typed::new(at, code, cx.symbols.string()))
+}
+
+/// Never null.
+fn as_text(cx: &mut Translator<'_, '_>, typed: Typed) -> Checked<Code> {
+    let (string, object) = (cx.symbols.string(), cx.symbols.object());
+    if matches!(typed.constant, Some(Constant::Text(_))) {
+        return Ok(typed.code);
+    }
+    let parameter = match typed.of {
+        Type::Primitive(Primitive::Byte | Primitive::Short) => INT,
+        Type::Primitive(_) => typed.of.clone(),
+        _ => object.clone(),
+    };
+    let is_string = typed.of == string;
+    let call =
+        cx.invoke(cx.symbols.required_method(&string, "valueOf", Some(std::slice::from_ref(&parameter)))?, false)?;
+    // `toString` may return null, which becomes "null" too (JLS 5.1.11).
+    let again = (parameter == object && !is_string).then(|| call.clone());
+    Ok(code![if is_string { cx.reference(typed) } else { typed.code }, call, again])
+}
+
+pub fn short_circuit<'a>(
+    cx: &mut Translator<'_, 'a>,
+    at: Position,
+    ends_with: bool,
+    left: &'a Expression,
+    right: &'a Expression,
+) -> Checked<Typed> {
+    let (left, continues) = (cx.condition(left)?, usize::from(!ends_with));
+    let right = cx.scoped(&left.bindings[continues], |cx| cx.condition(right))?;
+    // `false && x` is a constant only if `x` is one (JLS 15.29).
+    if let (Some(Constant::Number(_, value)), Some(_)) = (&left.constant, &right.constant) {
+        return Ok(if *value == ends_with.into() { left } else { right });
+    }
+    let mut typed =
+        Typed::new(at, code![left.code, Op::ShortCircuit(ends_with, right.code.len()), right.code], BOOLEAN);
+    typed.bindings[continues] = [&left.bindings[continues][..], &right.bindings[continues]].concat();
+    Ok(typed)
+}
+
+pub fn conditional<'a>(
+    cx: &mut Translator<'_, 'a>,
+    at: Position,
+    parts @ [condition, then, otherwise]: &'a [Expression; 3],
+    wanted: Option<&Type>,
+) -> Checked<Typed> {
+    let condition = cx.condition(condition)?;
+    let then = cx.scoped(&condition.bindings[1], |cx| cx.value(then, wanted))?;
+    let otherwise = cx.scoped(&condition.bindings[0], |cx| cx.value(otherwise, wanted))?;
+    let is_number = |side: &&Typed| {
+        !side.is_poly && side.alternatives().iter().all(|of| *of == Type::Null || cx.symbols.unboxed(of).is_some())
+    };
+    let sides = [&then, &otherwise];
+    // A `switch` in a numeric conditional has no target.
+    if sides.iter().all(is_number) && wanted.is_some() && sides.iter().any(|side| !side.branches.is_empty()) {
+        return conditional(cx, at, parts, None);
+    }
+    let joined = typing::joined_type(cx.symbols, &sides.map(Typed::operand)).unwrap_or(Type::Null);
+    // Numbers are promoted whatever the target: `Object o = c ? 1 : 2.0` is always a `Double` (JLS 15.25.2).
+    let is_poly = !sides.iter().all(is_number) || cx.symbols.unboxed(&joined).is_none();
+    let branches = sides.into_iter().filter(|_| is_poly).flat_map(Typed::alternatives).collect();
+    let of = wanted
+        .filter(|wanted| is_poly && !wanted.has_unknowns())
+        .map_or(joined, |wanted| wanted.without_wildcard().clone());
+    let (then, otherwise) = (cx.assigned(then, &of)?, cx.assigned(otherwise, &of)?);
+    if let (Some(Constant::Number(_, value)), Some(_), Some(_)) =
+        (&condition.constant, &then.constant, &otherwise.constant)
+    {
+        return Ok(if *value == true.into() { then } else { otherwise });
+    }
+    Ok(Typed { is_poly, branches, ..Typed::new(at, condition.code.then(Code::branch(then.code, otherwise.code)), of) })
+}
+
+/// The library prints floating-point numbers, so those are joined when the program runs.
+fn constant_text(typed: &Typed) -> Option<Vec<u16>> {
+    let text = match typed.constant.as_ref()? {
+        Constant::Text(text) => return Some(text.clone()),
+        Constant::Number(Primitive::Char, Value::Int(unit)) => return Some(vec![*unit as u16]),
+        Constant::Number(Primitive::Boolean, value) => (*value == true.into()).to_string(),
+        Constant::Number(_, Value::Int(number)) => number.to_string(),
+        Constant::Number(_, Value::Long(number)) => number.to_string(),
+        Constant::Number(..) => return None,
+    };
+    Some(text.encode_utf16().collect())
+}
+
+pub fn instance_of<'a>(
+    cx: &mut Translator<'_, 'a>,
+    at: Position,
+    operand: &'a Expression,
+    of: &TypeName,
+    name: Option<&Name>,
+) -> Checked<Typed> {
+    let (operand, of) = (cx.value(operand, None)?, cx.resolver.resolve_type(cx.symbols, of)?);
+    cx.check_castable(&operand, &of)?;
+    let binding = name.map(|name| cx.scoped(&[], |cx| cx.declare(at, name, of.clone(), false))).transpose()?;
+    let bind = binding.as_ref().map(|local| code![Op::Duplicate, Op::Store(local.slot)]);
+    let code = code![operand.code, bind, Op::InstanceOf(cx.emitter.class(cx.symbols, &of))];
+    Ok(Typed { bindings: [Vec::new(), Vec::from_iter(binding)], ..Typed::new(at, code, BOOLEAN) })
+}

@@ -1,0 +1,90 @@
+//! The part of overload resolution that needs code: where the types leave a tie, it tries to compile the lambdas.
+
+use super::Translator;
+use super::calls::Argument;
+use super::expressions::Typed;
+use crate::java::compiler::typing::{ArgumentType, Candidates, Resolution, Selected, Tie};
+use crate::java::compiler::{Checked, Error};
+use crate::java::syntax::tree::Position;
+
+/// A lambda that it had to compile is replaced by its code.
+pub fn select<'a>(
+    cx: &mut Translator<'_, 'a>,
+    at: Position,
+    candidates: &Candidates,
+    arguments: &mut [Argument<'a>],
+) -> Checked<Selected> {
+    // A removed method must not make a valid call ambiguous, so it counts only if no other one fits.
+    let selected = match candidates.without_removed(cx.symbols) {
+        Some(present) => {
+            resolve(cx, at, &present, arguments).or_else(|error| resolve(cx, at, candidates, arguments).or(Err(error)))
+        }
+        None => resolve(cx, at, candidates, arguments),
+    }?;
+    let place = cx.resolver.place();
+    if let Some(message) = candidates.refusal(cx.symbols, place, selected.method, &types(arguments)) {
+        let replacement = cx.symbols.method(selected.method).declaration.modifiers.replacement.clone();
+        let error = Error { replacement, ..place.error(at, message) };
+        if error.replacement.is_none() {
+            return Err(error);
+        }
+        // The function is read to its end, so that one correction covers all such calls.
+        cx.findings.errors.push(error);
+    }
+    Ok(selected)
+}
+
+fn types<'t>(arguments: &'t [Argument<'_>]) -> Vec<ArgumentType<'t>> {
+    arguments.iter().map(Argument::argument_type).collect()
+}
+
+fn resolve<'a>(
+    cx: &mut Translator<'_, 'a>,
+    at: Position,
+    candidates: &Candidates,
+    arguments: &mut [Argument<'a>],
+) -> Checked<Selected> {
+    let (types, mut first_error) = (types(arguments), None);
+    let Tie { methods, phase, ambiguity } = match candidates.resolve(cx.symbols, cx.inference, &types) {
+        Ok(Resolution::Selected(selected)) => return Ok(selected),
+        Ok(Resolution::Tie(tie)) => tie,
+        Err(message) => return cx.error(at, message),
+    };
+    for (rank, method) in &methods {
+        let mark = cx.inference.mark();
+        // Java also compares the results of lambdas (JLS 15.12.2.5). A call that needs that is refused.
+        let has_rival = methods.iter().filter(|(same, other)| same == rank && other > method).any(|(_, other)| {
+            let rival = candidates.apply(cx.symbols, cx.inference, *other, &types, phase);
+            let fits = rival.is_some_and(|rival| try_functions(cx, &rival, arguments).is_ok());
+            cx.inference.undo(mark);
+            fits
+        });
+        let Some(selected) = candidates.apply(cx.symbols, cx.inference, *method, &types, phase) else { continue };
+        match try_functions(cx, &selected, arguments) {
+            Ok(_) if has_rival || selected.is_guess => return cx.error(at, ambiguity),
+            Ok(compiled) => {
+                compiled.into_iter().for_each(|(index, typed)| arguments[index] = Argument::Typed(typed));
+                return Ok(selected);
+            }
+            Err(error) => first_error = first_error.or(Some(error)),
+        }
+        cx.inference.undo(mark);
+    }
+    first_error.map_or_else(|| cx.error(at, ambiguity), Err)
+}
+
+/// Each lambda as an argument of that method, with its index.
+fn try_functions<'a>(
+    cx: &mut Translator<'_, 'a>,
+    selected: &Selected,
+    arguments: &[Argument<'a>],
+) -> Checked<Vec<(usize, Typed)>> {
+    let mut compiled = Vec::new();
+    for (index, argument) in arguments.iter().enumerate() {
+        if let Argument::Function(function) = argument {
+            let parameter = selected.parameter(index);
+            compiled.push((index, function.compile(cx, parameter)?));
+        }
+    }
+    Ok(compiled)
+}

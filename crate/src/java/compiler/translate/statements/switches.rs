@@ -1,0 +1,137 @@
+//! Compiles `switch` statements and expressions, as a comparison with each label in turn.
+
+use super::{Flow, Owner, Statements, Target};
+use crate::java::bytecode::{Native, Op, Operator, Primitive, Value};
+use crate::java::compiler::Checked;
+use crate::java::compiler::emitter::{Code, Label, Step, code};
+use crate::java::compiler::symbols::{FieldId, Type};
+use crate::java::compiler::translate::Translator;
+use crate::java::compiler::translate::expressions::Typed;
+use crate::java::compiler::translate::variables::VariableAccess;
+use crate::java::compiler::typing;
+use crate::java::syntax::tree::*;
+use crate::message::message;
+
+impl<'a> Statements<'_, '_, 'a> {
+    pub(super) fn switch_statement(&mut self, switch: &'a Switch) -> Checked<Flow> {
+        let end = self.cx.frame.label();
+        let (Flow { mut code, completes }, _) =
+            self.within(Target::Switch(end), |this| this.scoped(|this| this.cases(switch, end)))?;
+        Ok(Flow { completes: code.link(end) || completes, code })
+    }
+
+    pub fn switch_expression(
+        cx: &mut Translator<'_, 'a>,
+        at: Position,
+        switch: &'a Switch,
+        wanted: Option<&Type>,
+    ) -> Checked<Typed> {
+        let (unmatched, end, mut yields) = (cx.frame.label(), cx.frame.label(), Vec::new());
+        let mut body = Statements::new(cx, Owner::SwitchExpression { wanted, yields: &mut yields });
+        let (Flow { mut code, completes }, is_exhaustive) = body.scoped(|body| body.cases(switch, unmatched))?;
+        // Unlike a numeric conditional, it converts each result to its target by itself (JLS 15.28.1).
+        let values: Vec<_> = yields.iter().map(|(_, value)| value.operand()).collect();
+        let of = wanted.cloned().or_else(|| typing::joined_type(cx.symbols, &values));
+        let Some(of) = of.filter(|_| is_exhaustive && !completes) else {
+            return cx.error(at, message!("java-switch-without-value"));
+        };
+        // Every constant of the enum has a case, so this is never reached.
+        code.link(unmatched);
+        code.push(code![Op::Push(Value::Null), Op::Throw]);
+        let branches = yields.iter().flat_map(|(_, value)| value.alternatives()).collect();
+        for (target, value) in yields {
+            code.link(target);
+            code.push(code![cx.assign(value, &of)?, Step::exit(end)]);
+        }
+        code.link(end);
+        Ok(Typed { branches, ..Typed::new(at, code, of) })
+    }
+
+    pub(super) fn yield_value(&mut self, at: Position, value: &'a Expression) -> Checked<Flow> {
+        let Owner::SwitchExpression { wanted, yields } = &mut self.owner else {
+            return self.cx.error(at, message!("java-misplaced", word = "yield"));
+        };
+        let (mut value, target) = (self.cx.value(value, *wanted)?, self.cx.frame.label());
+        let code = code![std::mem::take(&mut value.code), Step::exit_with_value(target)];
+        yields.push((target, Typed { constant: value.constant.filter(|_| value.of.primitive().is_some()), ..value }));
+        Ok(Flow::abrupt(code))
+    }
+
+    /// Jumps to `end` after a case with an arrow, and if no case matches. Also returns whether one always does.
+    fn cases(&mut self, Switch { on, cases }: &'a Switch, end: Label) -> Checked<(Flow, bool)> {
+        // Each case is linked in a pass over the code before it.
+        self.cx.inference.spend(cases.len() * cases.len() / 8);
+        let on = self.cx.value(on, None)?;
+        let (at, slot, erased) = (on.at, self.cx.frame.slot(), self.cx.symbols.erasure(&on.of));
+        let enumeration =
+            erased.class().filter(|class| self.cx.symbols.class(*class).declaration.kind == ClassKind::Enum);
+        let of = match self.cx.symbols.unboxed(&erased) {
+            Some(primitive @ (Primitive::Byte | Primitive::Short | Primitive::Char | Primitive::Int)) => {
+                Type::Primitive(primitive)
+            }
+            _ if enumeration.is_some() || erased == self.cx.symbols.string() => erased,
+            _ => return self.cx.error(at, message!("java-switch-type", found = self.cx.symbols.text(&on.of))),
+        };
+        // Null throws, even if there is a `default` (JLS 14.11.3).
+        let mut code =
+            if of.is_reference() { self.cx.non_null(on) } else { self.cx.assign(on, &of)? }.then(Op::Store(slot));
+        let (targets, mut seen): (Vec<Label>, _) = (cases.iter().map(|_| self.cx.frame.label()).collect(), Vec::new());
+        for (case, target) in cases.iter().zip(&targets) {
+            for label in &case.labels {
+                let (test, constant) = self.label_test(label, &of)?;
+                if seen.contains(&constant) {
+                    return self.cx.error(label.at, message!("java-duplicate-case"));
+                }
+                seen.push(constant);
+                code.push(code![
+                    Op::Load(slot),
+                    test,
+                    Op::Binary(Operator::Equal),
+                    Op::JumpIf(false, 1),
+                    Step::exit(*target)
+                ]);
+            }
+        }
+        let default = cases.iter().position(|case| case.labels.is_empty());
+        code.push(Step::exit(default.map_or(end, |index| targets[index])));
+        let (mut completes, outer) = (false, self.cx.resolver.locals().len());
+        for (case, target) in cases.iter().zip(targets) {
+            code.link(target);
+            let body = self.sequence(&case.body)?;
+            code.push(code![body.code, (body.completes && !case.falls_through).then(|| Step::exit(end))]);
+            completes = body.completes || (completes && !case.falls_through);
+            // They are in scope in the later cases, which can be reached without their declarations (JLS 6.3).
+            self.cx.resolver.locals()[outer..].iter().for_each(|local| self.cx.variables.leave_unset(local.variable));
+        }
+        let code = self.cx.resolver.locals()[outer..]
+            .iter()
+            .map(|local| Op::Unset(local.slot))
+            .fold(Code::default(), Code::then)
+            .then(code);
+        let is_constant = |field: &&FieldId| {
+            self.cx.symbols.field(**field).declaration.is_some_and(|field| field.modifiers.is_implied)
+        };
+        let has_all = enumeration
+            .is_some_and(|class| self.cx.symbols.class(class).fields.iter().filter(is_constant).count() == seen.len());
+        Ok((Flow { code, completes }, default.is_some() || has_all))
+    }
+
+    /// After the value, it leaves two things that are equal if the label matches.
+    fn label_test(&mut self, label: &'a Expression, of: &Type) -> Checked<(Code, Constant)> {
+        if of.is_reference() && *of != self.cx.symbols.string() {
+            let ExpressionKind::Name(name) = &label.kind else {
+                return self.cx.error(label.at, message!("java-enum-label"));
+            };
+            let field = VariableAccess::static_field(self.cx, label.at, of, name)?;
+            return Ok((field.read(self.cx).code, Constant::Text(name.encode_utf16().collect())));
+        }
+        let value = self.cx.value(label, Some(of))?;
+        let Typed { code, constant: Some(constant), .. } = self.cx.assigned(value, of)? else {
+            return self.cx.error(label.at, message!("java-not-constant"));
+        };
+        Ok((
+            code.then(of.is_reference().then(|| code![Op::Native(Native::Compare), Op::Push(Value::Int(0))])),
+            constant,
+        ))
+    }
+}

@@ -1,0 +1,150 @@
+//! Which casts and narrowings are allowed, and which types operators have.
+
+use crate::java::arithmetic::convert;
+use crate::java::bytecode::{Operator, Primitive};
+use crate::java::compiler::symbols::{INT, Symbols, Type};
+use crate::java::syntax::tree::Constant;
+
+/// All that these rules need of an expression.
+#[derive(Clone, Copy)]
+pub struct Operand<'t> {
+    pub of: &'t Type,
+    pub constant: Option<&'t Constant>,
+}
+
+/// Whether it is an `int` constant that the narrower type can hold.
+fn fits(operand: Operand<'_>, to: Primitive) -> bool {
+    let is_narrow = |primitive| (Primitive::Byte..=Primitive::Int).contains(&primitive);
+    let Some(&Constant::Number(from, value)) = operand.constant else { return false };
+    is_narrow(from) && is_narrow(to) && convert(value, to) == value
+}
+
+/// The type that a constant takes when it is assigned: `Byte b = 1` is valid, but `Integer i = 'a'` is not (JLS 5.2).
+pub fn narrowed_type(symbols: &Symbols<'_>, operand: Operand<'_>, to: &Type) -> Option<Primitive> {
+    symbols.unboxed(to).filter(|narrow| fits(operand, *narrow) && (*narrow < Primitive::Int || !to.is_reference()))
+}
+
+/// Whether references of the two types can be the same object (JLS 5.1.6.1).
+pub fn is_castable(symbols: &Symbols<'_>, from: &Type, to: &Type) -> bool {
+    // A subclass could implement the interface.
+    let is_open = |of: &Type, other: &Type| {
+        let class = |of: &Type| symbols.erasure(of).class().map(|class| symbols.class(class));
+        class(of).is_some_and(|class| class.is_interface())
+            && class(other).is_some_and(|class| !class.declaration.modifiers.is_final)
+    };
+    let is_related = symbols.is_erased_subtype(from, to)
+        || symbols.is_erased_subtype(to, from)
+        || is_open(from, to)
+        || is_open(to, from);
+    from.is_reference() && to.is_reference() && (is_related || matches!((from, to), (Type::Array(_), Type::Array(_))))
+}
+
+/// The type to which both operands are promoted (JLS 5.6), and that of the result. `None` if it does not apply.
+pub fn operator_types(operator: Operator, left: Primitive, right: Primitive) -> Option<(Primitive, Primitive)> {
+    use Operator::*;
+    let is_equality = matches!(operator, Equal | NotEqual);
+    let is_shift = matches!(operator, ShiftLeft | ShiftRight | ShiftRightUnsigned);
+    let is_bitwise = matches!(operator, And | Or | Xor);
+    let promoted = match (left, right) {
+        (Primitive::Boolean, Primitive::Boolean) if is_equality || is_bitwise => Primitive::Boolean,
+        (Primitive::Boolean, _) | (_, Primitive::Boolean) => return None,
+        _ if (is_shift || is_bitwise) && left.max(right) > Primitive::Long => return None,
+        // The distance does not widen a shift: `1 << 2L` is an `int` (JLS 15.19).
+        _ if is_shift => left.max(Primitive::Int),
+        _ => left.max(right).max(Primitive::Int),
+    };
+    let compares = is_equality || matches!(operator, Less | LessOrEqual | Greater | GreaterOrEqual);
+    Some((promoted, if compares { Primitive::Boolean } else { promoted }))
+}
+
+/// The type of a conditional or a `switch` with these alternatives, if it has no target (JLS 15.25, 15.28.1).
+pub fn joined_type(symbols: &Symbols<'_>, values: &[Operand<'_>]) -> Option<Type> {
+    let first = values.first()?.of;
+    if values.iter().all(|value| value.of == first) {
+        return Some(first.clone());
+    }
+    let primitives: Option<Vec<Primitive>> = values.iter().map(|value| symbols.unboxed(value.of)).collect();
+    let Some(primitives) =
+        primitives.filter(|all| all.iter().all(|one| (*one == Primitive::Boolean) == (all[0] == Primitive::Boolean)))
+    else {
+        return values
+            .iter()
+            .map(|value| symbols.boxed(value.of))
+            .reduce(|first, second| symbols.common_type(&first, &second));
+    };
+    // An `int` constant narrows to one other value's type, or in javac to that of several which are no constants.
+    let others: Vec<_> = values.iter().zip(&primitives).filter(|(value, _)| *value.of != INT).collect();
+    let narrows = others.len() == 1 || others.iter().all(|(value, of)| value.constant.is_none() && *of == others[0].1);
+    let holds_all = |to: &Primitive| {
+        let holds = |(value, from): (&Operand<'_>, &Primitive)| {
+            symbols.is_erased_subtype(&Type::Primitive(*from), &Type::Primitive(*to))
+                || (narrows && *value.of == INT && fits(*value, *to))
+        };
+        values.iter().zip(&primitives).all(holds)
+    };
+    Some(Type::Primitive(primitives.iter().copied().filter(holds_all).min().unwrap_or(Primitive::Int)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::java::bytecode::Value;
+    use crate::java::compiler::fixture::with_members;
+
+    #[test]
+    fn a_constant_narrows_if_it_fits() {
+        with_members("", |it| {
+            for (number, to, expected) in
+                [(127, "Byte", true), (128, "byte", false), (-1, "char", false), (1, "Long", false)]
+            {
+                let operand =
+                    Operand { of: &INT, constant: Some(&Constant::Number(Primitive::Int, Value::Int(number))) };
+                assert_eq!(narrowed_type(it.symbols, operand, &it.type_of(to)).is_some(), expected, "{number} to {to}");
+            }
+        });
+    }
+
+    #[test]
+    fn a_cast_needs_a_possible_common_subclass() {
+        with_members("", |it| {
+            for (from, to, expected) in [
+                ("Number", "Long", true),
+                ("Integer", "Long", false),
+                ("Number", "List", true),
+                ("String", "List", false),
+                ("Object", "int[]", true),
+            ] {
+                assert_eq!(is_castable(it.symbols, &it.type_of(from), &it.type_of(to)), expected, "{from} to {to}");
+            }
+        });
+    }
+
+    #[test]
+    fn operands_are_promoted_to_int_or_wider() {
+        use Primitive::*;
+        assert_eq!(operator_types(Operator::Add, Byte, Char), Some((Int, Int)));
+        assert_eq!(operator_types(Operator::Less, Long, Float), Some((Float, Boolean)));
+        assert_eq!(operator_types(Operator::ShiftLeft, Short, Long), Some((Int, Int)));
+        assert_eq!(operator_types(Operator::Xor, Boolean, Boolean), Some((Boolean, Boolean)));
+        assert_eq!(operator_types(Operator::And, Int, Double), None);
+        assert_eq!(operator_types(Operator::Equal, Boolean, Int), None);
+    }
+
+    #[test]
+    fn a_conditional_has_the_type_that_javac_gives_it() {
+        with_members("", |it| {
+            for (first, second, expected) in [
+                ("byte", "short", "short"),
+                ("byte", "char", "int"),
+                ("Integer", "Double", "double"),
+                ("Integer", "Integer", "Integer"),
+                ("int", "Number", "Number"),
+                ("RuntimeException", "Error", "Throwable"),
+            ] {
+                let types = [first, second].map(|name| it.type_of(name));
+                let joined = joined_type(it.symbols, &types.each_ref().map(|of| Operand { of, constant: None }));
+                assert_eq!(joined, Some(it.type_of(expected)), "{first} and {second}");
+            }
+        });
+    }
+}

@@ -1,0 +1,130 @@
+//! Checks a class's declarations, apart from their code.
+
+use crate::java::compiler::symbols::{ClassId, MethodId, Place, Symbols, Type, or_missing};
+use crate::java::compiler::{Checked, Error};
+use crate::java::syntax::tree::*;
+use crate::message::message;
+
+pub fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
+    let mut errors = Vec::new();
+    let (class, place) = (symbols.class(id), symbols.inside(id));
+    let declaration = class.declaration;
+    errors.extend(check_annotations(symbols, &declaration.modifiers, &place).err());
+    for supertype in &class.supertypes {
+        errors.extend(symbols.check_bounds(supertype, declaration.at, &place).err());
+    }
+    // The constants of an enum may each have a class of their own.
+    let is_plain_constant = |member: &Member| {
+        let Member::Field(Variable { value: Some(value), .. }) = member else { return false };
+        matches!(&value.kind, ExpressionKind::New(new) if new.constant.is_some() && new.body.is_none())
+    };
+    let needs_all = if declaration.kind == ClassKind::Enum {
+        declaration.members.iter().any(is_plain_constant)
+    } else {
+        !class.is_abstract()
+    };
+    if let Some(method) = symbols.unimplemented(id).find(|_| needs_all) {
+        let (method, of) = (
+            symbols.method_text(method, &symbols.own_type(id)),
+            symbols.text(&Type::raw(symbols.method(method).owner)),
+        );
+        errors.push(place.error(declaration.at, message!("java-unimplemented", method, of)));
+    }
+    let fields: Vec<&Variable> = class.fields.iter().filter_map(|field| symbols.field(*field).declaration).collect();
+    for (index, field) in fields.iter().enumerate() {
+        errors.extend(check_annotations(symbols, &field.modifiers, &place).err());
+        if fields[..index].iter().any(|earlier| earlier.name == field.name) {
+            errors.push(place.error(field.at, message!("java-duplicate", name = &*field.name)));
+        }
+    }
+    errors.extend(class.methods.iter().filter_map(|method| check_method(symbols, *method, &place).err()));
+    errors
+}
+
+/// An annotation that is missing here, such as Spring's or Lombok's, would have changed the program.
+pub fn check_annotations(symbols: &Symbols<'_>, modifiers: &Modifiers, place: &Place) -> Checked<()> {
+    symbols.resolve_all(&modifiers.annotations, place).map(drop)
+}
+
+fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<()> {
+    let method = symbols.method(id);
+    let (MethodDeclaration { at, modifiers, name, result, .. }, class) =
+        (method.declaration, symbols.class(method.owner));
+    let own_type = symbols.own_type(method.owner);
+    let text = symbols.method_text(id, &own_type);
+    check_annotations(symbols, modifiers, place)?;
+    let is_same = |other: &MethodId| {
+        symbols.method(*other).declaration.name == *name && symbols.have_same_parameters(id, *other, &own_type)
+    };
+    if class.methods.iter().take_while(|other| **other != id).any(is_same) {
+        return Err(place.error(*at, message!("java-duplicate", name = text)));
+    }
+    if modifiers.is_native && !symbols.is_library(place.unit) {
+        return Err(place.error(*at, message!("java-unsupported", what = "`native`")));
+    }
+    if modifiers.is_static && result.is_none() {
+        return Err(place.error(*at, message!("java-misplaced", word = "static")));
+    }
+    let inherited = class.ancestors[1..].iter().flat_map(|ancestor| &symbols.class(*ancestor).methods).copied();
+    let is_overridden = |other: &MethodId| {
+        let declared = symbols.method(*other);
+        result.is_some()
+            && !declared.is_static()
+            && symbols.is_inherited(declared.declaration.modifiers.access, declared.owner, method.owner)
+            && is_same(other)
+    };
+    let overridden: Vec<MethodId> = inherited.filter(is_overridden).collect();
+    // In a record, `@Override` may also mark an accessor (JLS 9.6.4.4).
+    if overridden.is_empty()
+        && class.declaration.kind != ClassKind::Record
+        && modifiers.annotations.iter().any(|one| one.is("Override"))
+    {
+        return Err(place.error(
+            *at,
+            or_missing(message!("java-overrides-nothing", method = text), symbols.may_lack_members(method.owner)),
+        ));
+    }
+    // An override may narrow the result and the checked exceptions, and widen the access (JLS 8.4.8.3).
+    for other in overridden {
+        let (signature, declared) = (symbols.signature(other, &own_type), &symbols.method(other).declaration.modifiers);
+        let (own, wanted) = (&method.signature.result, &signature.result);
+        let fits = own == wanted || (own.is_reference() && symbols.is_erased_subtype(own, wanted));
+        let is_declared = |thrown: &Type| {
+            !symbols.is_checked(thrown) || signature.throws.iter().any(|one| symbols.is_erased_subtype(thrown, one))
+        };
+        if !fits
+            || modifiers.is_static
+            || modifiers.access < declared.access
+            || declared.is_final
+            || !method.signature.throws.iter().all(is_declared)
+        {
+            let of = symbols.text(&Type::raw(symbols.method(other).owner));
+            return Err(place.error(*at, message!("java-invalid-override", method = text, of)));
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::java::compiler::fixture::with_members;
+
+    #[test]
+    fn a_subclass_is_checked_against_what_it_inherits() {
+        for (members, is_valid) in [
+            ("public Long m() { return null; }", true),
+            ("", false),
+            ("Number m() { return null; }", false),
+            ("public Object m() { return null; }", false),
+            ("public Number m() throws Exception { return null; }", false),
+            ("public Number m() throws Error { return null; }", true),
+            ("public Number m() { return null; } void n(List<Long> a) {} void n(List<Byte> a) {}", false),
+            ("public Number m() { return null; } static C() {}", false),
+        ] {
+            with_members(&format!("Number m(); class C implements Test {{ {members} }}"), |it| {
+                assert_eq!(check_class(it.symbols, it.type_of("C").class().unwrap()).is_empty(), is_valid, "{members}");
+            });
+        }
+    }
+}

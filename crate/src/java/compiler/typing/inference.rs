@@ -1,0 +1,327 @@
+//! Subtyping, and the inference of type arguments from the bounds that it collects.
+//!
+//! It is more lenient than javac where wildcards meet. That may accept a wrong program. Where it could select another
+//! overload in a right one, the call is refused.
+
+use crate::java::compiler::symbols::{Signature, Symbols, Type};
+
+/// Generic types can grow without end.
+const DEPTH_MAX: usize = 48;
+/// The work of a whole compilation, in units of one subtype test or one instruction. It takes under a second.
+const STEPS_MAX: usize = 3_000_000;
+pub const EXPRESSION_STEPS: usize = 10;
+/// Of a lambda or a class in code, which overloads can make the compiler try many times.
+pub const CLASS_STEPS: usize = 1_000;
+
+#[derive(Default)]
+pub struct Inference {
+    unknowns: Vec<Bounds>,
+    /// The earlier states, for [`Inference::undo`].
+    trail: Vec<(usize, Bounds)>,
+    /// Those whose value is being chosen.
+    resolving: Vec<usize>,
+    depth: usize,
+    steps: usize,
+    guesses: usize,
+}
+
+#[derive(Clone, Default)]
+struct Bounds {
+    value: Option<Type>,
+    lower: Vec<Type>,
+    upper: Vec<Type>,
+}
+
+impl Inference {
+    /// An unknown for each type parameter, within its bounds as `seen` changes them.
+    pub fn unknowns_for(
+        &mut self,
+        symbols: &Symbols<'_>,
+        variables: &[Type],
+        seen: &dyn Fn(&Type) -> Type,
+    ) -> Vec<Type> {
+        let first = self.unknowns.len();
+        self.unknowns.resize(first + variables.len(), Bounds::default());
+        let unknowns: Vec<Type> = (first..self.unknowns.len()).map(Type::Unknown).collect();
+        for (variable, unknown) in variables.iter().zip(&unknowns) {
+            let Type::Variable(index) = variable else { continue };
+            for bound in &symbols.variable(*index).bounds {
+                self.is_subtype(symbols, unknown, &symbols.substitute(&seen(bound), variables, &unknowns));
+            }
+        }
+        unknowns
+    }
+
+    /// How often it has let a wildcard pass for a specific type.
+    pub fn guesses(&self) -> usize {
+        self.guesses
+    }
+
+    pub fn mark(&self) -> usize {
+        self.trail.len()
+    }
+
+    pub fn undo(&mut self, mark: usize) {
+        for (unknown, bounds) in self.trail.drain(mark..).rev() {
+            self.unknowns[unknown] = bounds;
+        }
+    }
+
+    /// Counts work, here and in the compiler, and says whether there has been too much.
+    pub fn spend(&mut self, steps: usize) -> bool {
+        self.steps = self.steps.saturating_add(steps);
+        self.steps > STEPS_MAX
+    }
+
+    fn change(&mut self, unknown: usize) -> &mut Bounds {
+        self.trail.push((unknown, self.unknowns[unknown].clone()));
+        &mut self.unknowns[unknown]
+    }
+
+    /// The value of an unknown that has one, and otherwise the type itself.
+    pub fn current(&self, of: &Type) -> Type {
+        let value =
+            |of: &&Type| if let Type::Unknown(unknown) = of { self.unknowns[*unknown].value.as_ref() } else { None };
+        std::iter::successors(Some(of), value).last().unwrap_or(of).clone()
+    }
+
+    fn nested(&mut self, check: impl FnOnce(&mut Inference) -> bool) -> bool {
+        self.depth += 1;
+        let holds = self.depth > DEPTH_MAX || self.spend(1) || check(self);
+        self.depth -= 1;
+        holds
+    }
+
+    /// As [`Inference::is_subtype`], but it adds no bound if it fails.
+    pub fn try_subtype(&mut self, symbols: &Symbols<'_>, sub: &Type, of: &Type) -> bool {
+        let mark = self.mark();
+        self.is_subtype(symbols, sub, of) || {
+            self.undo(mark);
+            false
+        }
+    }
+
+    /// Adds the bounds that make it so. A raw type fits any type arguments (unchecked conversion, JLS 5.1.9).
+    fn is_subtype(&mut self, symbols: &Symbols<'_>, sub: &Type, of: &Type) -> bool {
+        let (sub, of) = (self.current(&symbols.readable(sub)), self.current(of.without_wildcard()));
+        self.nested(|this| match (&sub, &of) {
+            _ if sub == of => true,
+            _ if !sub.is_reference() || !of.is_reference() => {
+                !of.is_reference() && symbols.is_erased_subtype(&sub, &of) && sub != Type::Null
+            }
+            (Type::Null, _) => true,
+            _ if of == symbols.object() => true,
+            (Type::Unknown(_), _) | (_, Type::Unknown(_)) => this.add_bound(symbols, &sub, &of),
+            (Type::Array(sub), Type::Array(of)) => {
+                sub.is_reference() && of.is_reference() && this.is_subtype(symbols, sub, of)
+            }
+            (Type::Array(_), _) => of.class().is_some() && symbols.is_erased_subtype(&sub, &of),
+            (_, Type::Class(class, formal)) => symbols.as_ancestor(&sub, *class).is_some_and(|seen| {
+                seen.parts()
+                    .iter()
+                    .zip(formal.iter())
+                    .all(|(actual, formal)| this.fits_argument(symbols, actual, formal))
+            }),
+            (Type::Variable(variable), _) => this.is_subtype(symbols, &symbols.variable(*variable).bounds[0], &of),
+            _ => false,
+        })
+    }
+
+    fn fits_argument(&mut self, symbols: &Symbols<'_>, actual: &Type, formal: &Type) -> bool {
+        let has_bounds_to_give = formal.has_unknowns() || actual.has_unknowns();
+        match (actual, formal) {
+            (Type::Wildcard { .. }, _) if !has_bounds_to_give => {
+                self.guesses += usize::from(
+                    !matches!(formal, Type::Wildcard { .. })
+                        && !matches!(actual, Type::Wildcard { is_lower: true, .. }),
+                );
+                true
+            }
+            (_, Type::Wildcard { bound, is_lower: true }) => self.is_subtype(symbols, bound, actual),
+            (_, Type::Wildcard { bound, .. }) => self.is_subtype(symbols, actual, bound),
+            (Type::Wildcard { bound, .. }, _) => {
+                self.try_subtype(symbols, bound, formal);
+                true
+            }
+            _ => self.is_same(symbols, actual, formal),
+        }
+    }
+
+    fn is_same(&mut self, symbols: &Symbols<'_>, first: &Type, second: &Type) -> bool {
+        let (first, second) = (self.current(first), self.current(second));
+        self.nested(|this| match (&first, &second) {
+            _ if first == second => true,
+            (Type::Wildcard { .. }, Type::Wildcard { .. }) | (Type::Array(_), Type::Array(_)) => {
+                this.is_same(symbols, &first.parts()[0], &second.parts()[0]) || !matches!(first, Type::Array(_))
+            }
+            (wildcard @ Type::Wildcard { .. }, other) | (other, wildcard @ Type::Wildcard { .. }) => {
+                this.fits_argument(symbols, wildcard, other)
+            }
+            (Type::Unknown(unknown), other) | (other, Type::Unknown(unknown)) => this.set(symbols, *unknown, other),
+            (Type::Class(one, own), Type::Class(other, others)) => {
+                one == other
+                    && own.iter().zip(others.iter()).all(|(first, second)| this.is_same(symbols, first, second))
+            }
+            _ => false,
+        })
+    }
+
+    /// Each lower bound of an unknown must be a subtype of each upper one (JLS 18.3.1).
+    fn add_bound(&mut self, symbols: &Symbols<'_>, sub: &Type, of: &Type) -> bool {
+        if let Type::Unknown(unknown) = *sub
+            && !self.unknowns[unknown].upper.contains(of)
+        {
+            if self.unknowns[unknown].upper.iter().any(|other| symbols.exclude_each_other(of, other)) {
+                return false;
+            }
+            self.change(unknown).upper.push(of.clone());
+            if !self.unknowns[unknown].lower.clone().iter().all(|lower| self.is_subtype(symbols, lower, of)) {
+                return false;
+            }
+        }
+        if let Type::Unknown(unknown) = *of
+            && !self.unknowns[unknown].lower.contains(sub)
+        {
+            self.change(unknown).lower.push(sub.clone());
+            return self.unknowns[unknown].upper.clone().iter().all(|upper| self.is_subtype(symbols, sub, upper));
+        }
+        true
+    }
+
+    fn mentions(&self, of: &Type, unknown: usize) -> bool {
+        of.contains(&mut |part| match part {
+            Type::Unknown(other) => {
+                *other == unknown
+                    || self.unknowns[*other].value.as_ref().is_some_and(|value| self.mentions(value, unknown))
+            }
+            _ => false,
+        })
+    }
+
+    fn set(&mut self, symbols: &Symbols<'_>, unknown: usize, value: &Type) -> bool {
+        debug_assert!(self.unknowns[unknown].value.is_none(), "an unknown gets a value once");
+        if !value.is_reference() || self.mentions(value, unknown) {
+            return false;
+        }
+        let Bounds { lower, upper, .. } = self.unknowns[unknown].clone();
+        self.change(unknown).value = Some(value.clone());
+        lower.iter().all(|lower| self.is_subtype(symbols, lower, value))
+            && upper.iter().all(|upper| self.is_subtype(symbols, value, upper))
+    }
+
+    /// Whether nothing is known yet about some unknown in it, so that resolving it would be a guess.
+    pub fn is_open(&self, of: &Type) -> bool {
+        of.contains(&mut |part| {
+            let Type::Unknown(unknown) = part else { return false };
+            let Bounds { value, lower, upper, .. } = &self.unknowns[*unknown];
+            let says_nothing =
+                |bound: &Type| matches!(self.current(bound), Type::Unknown(_)) || self.mentions(bound, *unknown);
+            value.as_ref().map_or_else(|| lower.iter().chain(upper).all(says_nothing), |value| self.is_open(value))
+        })
+    }
+
+    /// For an unknown in a `throws` clause, which then stands for an unchecked exception (JLS 18.4).
+    pub fn is_bounded_only_above(&self, of: &Type) -> bool {
+        matches!(self.current(of), Type::Unknown(unknown) if self.unknowns[unknown].lower.is_empty())
+    }
+
+    /// Chooses a value for each unknown in it.
+    pub fn resolve(&mut self, symbols: &Symbols<'_>, of: &Type) -> Type {
+        symbols.replace(of, &mut |part| {
+            let Type::Unknown(unknown) = *part else { return None };
+            if self.resolving.contains(&unknown) || self.depth > DEPTH_MAX || self.spend(1) {
+                return Some(symbols.any());
+            }
+            self.depth += 1;
+            if self.unknowns[unknown].value.is_none() {
+                self.resolving.push(unknown);
+                let chosen = self.choose(symbols, unknown);
+                self.resolving.pop();
+                if self.unknowns[unknown].value.is_none() {
+                    self.set(symbols, unknown, &chosen);
+                }
+            }
+            let value =
+                self.resolve(symbols, &self.unknowns[unknown].value.clone().unwrap_or_else(|| symbols.object()));
+            self.depth -= 1;
+            Some(value)
+        })
+    }
+
+    /// Bounds pass through unknowns, so those that are unknowns themselves add nothing.
+    fn choose(&mut self, symbols: &Symbols<'_>, unknown: usize) -> Type {
+        let Bounds { lower, upper, .. } = self.unknowns[unknown].clone();
+        let mut resolved = |bounds: Vec<Type>| -> Vec<Type> {
+            let useful: Vec<Type> =
+                bounds.into_iter().filter(|bound| !matches!(self.current(bound), Type::Unknown(_))).collect();
+            useful.iter().map(|bound| symbols.readable(&self.resolve(symbols, bound))).collect()
+        };
+        // The lower bounds decide if there are any, and otherwise the upper ones (JLS 18.4).
+        let common = resolved(lower).into_iter().reduce(|first, second| symbols.common_type(&first, &second));
+        let is_within = |chosen: &Type| upper.iter().all(|bound| symbols.is_erased_subtype(chosen, bound));
+        common.filter(is_within).unwrap_or_else(|| {
+            let narrower =
+                |first: Type, second: Type| if symbols.is_erased_subtype(&first, &second) { first } else { second };
+            resolved(upper.clone()).into_iter().reduce(narrower).unwrap_or_else(|| symbols.object())
+        })
+    }
+
+    /// The conversion of an argument (JLS 5.3). It adds the bounds that it needs.
+    pub fn is_convertible(&mut self, symbols: &Symbols<'_>, from: &Type, to: &Type, may_box: bool) -> bool {
+        let from = match (from.is_reference(), to.is_reference()) {
+            _ if *from == Type::Void => return false,
+            // Widening may follow boxing or unboxing but not precede it, so an `int` is no `Long`.
+            (false, true) if may_box => symbols.boxed(from),
+            (true, false) if may_box => symbols.unboxed(from).map_or(Type::Null, Type::Primitive),
+            _ => from.clone(),
+        };
+        self.is_subtype(symbols, &from, to)
+    }
+
+    /// The signature of a lambda for a parameter of this type, as far as it has been inferred.
+    pub fn function_type(&self, symbols: &Symbols<'_>, interface: &Type) -> Option<Signature> {
+        symbols.function_type(&self.current(interface.without_wildcard()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::java::compiler::fixture::with_members;
+
+    #[test]
+    fn an_argument_converts_as_in_javac() {
+        with_members("", |it| {
+            for (from, to, expected) in [
+                ("long", "float", true),
+                ("byte", "char", false),
+                ("char", "short", false),
+                ("int", "Number", true),
+                ("int", "Long", false),
+                ("Integer", "long", true),
+                ("String[]", "Object[]", true),
+                ("int[]", "long[]", false),
+                ("List<Integer>", "List<Number>", false),
+                ("List<Integer>", "Iterable<? extends Number>", true),
+                ("List<Integer>", "List<? super Number>", false),
+                ("List", "List<String>", true),
+            ] {
+                let converts =
+                    Inference::default().is_convertible(it.symbols, &it.type_of(from), &it.type_of(to), true);
+                assert_eq!(converts, expected, "{from} to {to}");
+            }
+        });
+    }
+
+    #[test]
+    fn a_failed_attempt_leaves_no_bound() {
+        with_members("<T extends Number> void m() {}", |it| {
+            let (mut inference, variables) =
+                (Inference::default(), &it.symbols.method(it.methods("m")[0]).type_parameters);
+            let unknown = &inference.unknowns_for(it.symbols, variables, &Type::clone)[0];
+            assert!(!inference.try_subtype(it.symbols, &it.type_of("String"), unknown));
+            assert!(inference.try_subtype(it.symbols, &it.type_of("Long"), unknown));
+            assert_eq!(inference.resolve(it.symbols, unknown), it.type_of("Long"));
+        });
+    }
+}

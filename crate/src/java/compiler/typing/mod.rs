@@ -1,0 +1,16 @@
+//! Java's rules for types, overloads, assignments and checked exceptions. They take types and give types or errors,
+//! and know neither the names in scope nor instructions.
+
+mod conversions;
+mod declarations;
+mod exceptions;
+mod inference;
+mod overloads;
+mod variables;
+
+pub use self::conversions::{Operand, is_castable, joined_type, narrowed_type, operator_types};
+pub use self::declarations::{check_annotations, check_class};
+pub use self::exceptions::Thrown;
+pub use self::inference::{CLASS_STEPS, EXPRESSION_STEPS, Inference};
+pub use self::overloads::{ArgumentType, Candidates, Resolution, Selected, Shape, Tie};
+pub use self::variables::Variables;

@@ -1,0 +1,345 @@
+//! Chooses among the methods of one name, by the types of the arguments (JLS 15.12.2).
+
+use super::Inference;
+use crate::java::compiler::symbols::{MethodId, Place, Signature, Symbols, Type, or_missing};
+use crate::message::{Message, message};
+use crate::sorting::SharedSort;
+
+/// The methods that a call may mean.
+pub struct Candidates {
+    methods: Vec<MethodId>,
+    receiver: Type,
+    type_arguments: Vec<Type>,
+}
+
+/// What is known about an argument before its parameter is.
+pub enum ArgumentType<'t> {
+    /// With the types of its branches, if a parameter converts each by itself.
+    Value(&'t Type, &'t [Type]),
+    /// The result of a generic call, which has unknowns.
+    Call(&'t Type),
+    Function(&'t Shape),
+}
+
+/// What a lambda or method reference requires of an interface, whatever the types (JLS 15.12.2.1).
+pub struct Shape {
+    /// The numbers of parameters that it can take. Empty if it can take any.
+    pub arities: Vec<usize>,
+    pub may_be_void: bool,
+    pub may_have_result: bool,
+}
+
+pub enum Resolution {
+    Selected(Selected),
+    Tie(Tie),
+}
+
+/// The types of the arguments do not decide, but the bodies of lambdas may.
+pub struct Tie {
+    /// Each with its rank, the preferred ones first.
+    pub methods: Vec<(usize, MethodId)>,
+    pub phase: Phase,
+    /// The error if they do not.
+    pub ambiguity: Message,
+}
+
+pub struct Selected {
+    pub method: MethodId,
+    /// With unknowns for its type parameters.
+    pub signature: Signature,
+    /// Whether its last parameter takes the remaining arguments.
+    pub is_spread: bool,
+    /// Whether it applies only because a wildcard has passed for a specific type.
+    pub is_guess: bool,
+}
+
+/// A later phase counts only if no method applies in an earlier one, so `list.remove(1)` takes an index.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Phase {
+    Strict,
+    Boxing,
+    Spread,
+}
+
+fn parameter_at(signature: &Signature, index: usize, is_spread: bool) -> &Type {
+    let last = signature.parameters.len() - 1;
+    if is_spread && index >= last { &signature.parameters[last].parts()[0] } else { &signature.parameters[index] }
+}
+
+impl Selected {
+    /// The type that the argument with this index must have.
+    pub fn parameter(&self, index: usize) -> &Type {
+        parameter_at(&self.signature, index, self.is_spread)
+    }
+}
+
+impl Shape {
+    pub fn fits(&self, Signature { parameters, result, .. }: &Signature) -> bool {
+        (self.arities.is_empty() || self.arities.contains(&parameters.len()))
+            && if *result == Type::Void { self.may_be_void } else { self.may_have_result }
+    }
+}
+
+impl ArgumentType<'_> {
+    fn known(&self) -> Option<&Type> {
+        match self {
+            ArgumentType::Value(of, _) | ArgumentType::Call(of) => Some(of),
+            ArgumentType::Function(_) => None,
+        }
+    }
+
+    fn fits(&self, symbols: &Symbols<'_>, inference: &mut Inference, parameter: &Type, may_box: bool) -> bool {
+        match *self {
+            ArgumentType::Value(of, branches) => {
+                // The type arguments of a branch were inferred without a target, so their common type is tried first.
+                let is_whole = branches.iter().all(|of| of.is_reference() && parameter.is_reference());
+                let mark = inference.mark();
+                (is_whole && inference.is_convertible(symbols, of, parameter, may_box)) || {
+                    inference.undo(mark);
+                    !branches.is_empty()
+                        && branches.iter().all(|of| inference.is_convertible(symbols, of, parameter, may_box))
+                }
+            }
+            ArgumentType::Function(shape) => match inference.function_type(symbols, parameter) {
+                Some(signature) => shape.fits(&signature),
+                None => matches!(parameter, Type::Unknown(_)),
+            },
+            ArgumentType::Call(of) if parameter.is_reference() => {
+                inference.is_convertible(symbols, of, parameter, may_box)
+            }
+            ArgumentType::Call(of) => {
+                let (mark, is_open) = (inference.mark(), inference.is_open(of));
+                let result = inference.resolve(symbols, of);
+                inference.undo(mark);
+                may_box
+                    && ((is_open && matches!(of, Type::Unknown(_)))
+                        || inference.is_convertible(symbols, &result, parameter, true))
+            }
+        }
+    }
+}
+
+impl Candidates {
+    pub fn new(methods: Vec<MethodId>, receiver: Type, type_arguments: Vec<Type>) -> Candidates {
+        Candidates { methods, receiver, type_arguments }
+    }
+
+    /// Those that Kafka 4 still has. `None` if it has all.
+    pub fn without_removed(&self, symbols: &Symbols<'_>) -> Option<Candidates> {
+        let methods: Vec<_> = self.methods.iter().copied().filter(|one| !symbols.method(*one).is_removed()).collect();
+        (methods != self.methods).then(|| Candidates::new(methods, self.receiver.clone(), self.type_arguments.clone()))
+    }
+
+    /// It keeps the bounds that the arguments give to the selected method's unknowns.
+    pub fn resolve(
+        &self,
+        symbols: &Symbols<'_>,
+        inference: &mut Inference,
+        arguments: &[ArgumentType<'_>],
+    ) -> Result<Resolution, Message> {
+        for phase in [Phase::Strict, Phase::Boxing, Phase::Spread] {
+            let mut applicable = Vec::new();
+            for method in &self.methods {
+                let mark = inference.mark();
+                match self.apply(symbols, inference, *method, arguments, phase) {
+                    Some(selected) if self.methods.len() == 1 => return Ok(Resolution::Selected(selected)),
+                    selected => applicable.extend(selected.map(|_| *method)),
+                }
+                inference.undo(mark);
+            }
+            if applicable.is_empty() {
+                continue;
+            }
+            let methods = self.most_specific(symbols, &applicable, arguments, phase);
+            let [(_, method)] = methods[..] else {
+                return Ok(Resolution::Tie(Tie { methods, phase, ambiguity: self.ambiguity(symbols, &applicable) }));
+            };
+            return match self.apply(symbols, inference, method, arguments, phase) {
+                Some(selected) if applicable.len() == 1 || !selected.is_guess => Ok(Resolution::Selected(selected)),
+                _ => Err(self.ambiguity(symbols, &applicable)),
+            };
+        }
+        let found =
+            arguments.iter().map(|argument| argument.known().map_or_else(|| "lambda".into(), |of| symbols.text(of)));
+        let found = found.collect::<Vec<_>>().join(", ");
+        let methods = self.list(symbols, &self.methods);
+        let is_library = self.methods.iter().any(|one| symbols.is_library_class(symbols.method(*one).owner));
+        Err(or_missing(message!("java-no-overload", found, methods), is_library))
+    }
+
+    /// `None` unless the method is applicable in that phase. Either way it may have added bounds.
+    pub fn apply(
+        &self,
+        symbols: &Symbols<'_>,
+        inference: &mut Inference,
+        id: MethodId,
+        arguments: &[ArgumentType<'_>],
+        phase: Phase,
+    ) -> Option<Selected> {
+        let (method, is_spread, guesses) = (symbols.method(id), phase == Phase::Spread, inference.guesses());
+        let count = method.signature.parameters.len();
+        if !(if is_spread {
+            method.declaration.is_variadic && arguments.len() + 1 >= count
+        } else {
+            arguments.len() == count
+        }) {
+            return None;
+        }
+        let mut signature = symbols.signature(id, &self.receiver);
+        if !method.type_parameters.is_empty() {
+            // The receiver's arguments may name the same variables, in a call from within the method.
+            let seen = |declared: &Type| {
+                if method.is_static() {
+                    declared.clone()
+                } else {
+                    symbols.member_type(declared, method.owner, &self.receiver)
+                }
+            };
+            let values = match &self.type_arguments {
+                given if symbols.violated_bound(&method.type_parameters, given).is_some() => return None,
+                given if given.len() == method.type_parameters.len() => given.clone(),
+                _ => inference.unknowns_for(symbols, &method.type_parameters, &seen),
+            };
+            signature = method
+                .signature
+                .map(&mut |declared| seen(&symbols.substitute(declared, &method.type_parameters, &values)));
+        }
+        let mut pairs = arguments
+            .iter()
+            .enumerate()
+            .map(|(index, argument)| (argument, parameter_at(&signature, index, is_spread)));
+        pairs
+            .all(|(argument, parameter)| argument.fits(symbols, inference, parameter, phase != Phase::Strict))
+            .then_some(Selected { method: id, signature, is_spread, is_guess: inference.guesses() > guesses })
+    }
+
+    /// Those whose parameters every other one could take (JLS 15.12.2.5), as in [`Tie::methods`].
+    fn most_specific(
+        &self,
+        symbols: &Symbols<'_>,
+        applicable: &[MethodId],
+        arguments: &[ArgumentType<'_>],
+        phase: Phase,
+    ) -> Vec<(usize, MethodId)> {
+        let is_spread = phase == Phase::Spread;
+        let signatures: Vec<Signature> =
+            applicable.iter().map(|method| symbols.signature(*method, &self.receiver)).collect();
+        let is_function = |index: usize| matches!(arguments.get(index), Some(ArgumentType::Function(_)));
+        let is_as_specific = |one: &Signature, other: &Signature| {
+            (0..arguments.len().max(one.parameters.len()).max(other.parameters.len())).all(|index| {
+                let (one, other) = (parameter_at(one, index, is_spread), parameter_at(other, index, is_spread));
+                symbols.is_erased_subtype(one, other) || (is_function(index) && !symbols.is_erased_subtype(other, one))
+            })
+        };
+        let best = applicable
+            .iter()
+            .zip(&signatures)
+            .filter(|(_, one)| signatures.iter().all(|other| is_as_specific(one, other)));
+        // A lambda that has a value prefers an interface that takes it, as `Callable` does.
+        let voids = |signature: &Signature| {
+            let functions = signature.parameters.iter().filter_map(|of| symbols.function_type(of));
+            functions.filter(|function| function.result == Type::Void).count()
+        };
+        let mut best: Vec<(usize, MethodId)> = best.map(|(method, signature)| (voids(signature), *method)).collect();
+        best.shared_sort();
+        best
+    }
+
+    fn list(&self, symbols: &Symbols<'_>, methods: &[MethodId]) -> Message {
+        const SHOWN_MAX: usize = 8;
+        let methods: Vec<_> = methods.iter().filter(|method| !symbols.method(**method).is_unsupported()).collect();
+        let texts =
+            methods.iter().take(SHOWN_MAX).map(|method| format!("`{}`", symbols.method_text(**method, &self.receiver)));
+        Message::list(texts.chain((methods.len() > SHOWN_MAX).then(|| "…".into())).map(Message::verbatim).collect())
+    }
+
+    fn ambiguity(&self, symbols: &Symbols<'_>, methods: &[MethodId]) -> Message {
+        message!("java-ambiguous", methods = self.list(symbols, methods))
+    }
+
+    /// Why the selected method cannot be called from `place`, if so.
+    pub fn refusal(
+        &self,
+        symbols: &Symbols<'_>,
+        place: &Place,
+        id: MethodId,
+        arguments: &[ArgumentType<'_>],
+    ) -> Option<Message> {
+        let (method, of) = (symbols.method(id), &self.receiver);
+        if method.is_removed() {
+            return Some(message!("java-removed", method = symbols.method_text(id, of)));
+        }
+        if !symbols.is_library(place.unit) && (method.is_unsupported() || is_missing_clone(symbols, id, of)) {
+            let owner = symbols.text(&symbols.erasure(of));
+            return Some(message!("java-unsupported-member", owner, name = symbols.method_text(id, of)));
+        }
+        let is_unsure = self.methods.len() > 1
+            && !symbols.is_library_class(method.owner)
+            && arguments.iter().filter_map(ArgumentType::known).any(|of| is_out_of_scope(symbols, place, of));
+        is_unsure.then(|| self.ambiguity(symbols, &self.methods))
+    }
+}
+
+/// On a JVM, classes such as `HashMap` and `Date` override the `clone` of `Object`.
+fn is_missing_clone(symbols: &Symbols<'_>, method: MethodId, receiver: &Type) -> bool {
+    let method = symbols.method(method);
+    let may_override = |class| {
+        symbols.is_library_class(class)
+            && !symbols.class(class).is_interface()
+            && symbols.package_of(class) != "java.lang"
+    };
+    (method.owner, &*method.declaration.name) == (symbols.object_class(), "clone")
+        && symbols.owners(receiver).into_iter().any(may_override)
+}
+
+/// The type of an inner class has no arguments for its outer class, so its members keep that one's variables.
+fn is_out_of_scope(symbols: &Symbols<'_>, place: &Place, of: &Type) -> bool {
+    let Type::Variable(variable) = of else { return false };
+    symbols.find_simple(&symbols.variable(*variable).name, place).as_ref() != Some(of)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::java::compiler::fixture::with_members;
+
+    /// `expected` is the type of a call of `m` with arguments of these types, or `None` if it is an error.
+    fn assert_call(methods: &str, arguments: &str, expected: Option<&str>) {
+        with_members(methods, |it| {
+            let types: Vec<_> = arguments.split_whitespace().map(|name| it.type_of(name)).collect();
+            let values: Vec<_> = types.iter().map(|of| ArgumentType::Value(of, &[])).collect();
+            let (candidates, mut inference) =
+                (Candidates::new(it.methods("m"), it.type_of("Test"), Vec::new()), Inference::default());
+            let result = match candidates.resolve(it.symbols, &mut inference, &values) {
+                Ok(Resolution::Selected(selected)) => Some(inference.resolve(it.symbols, &selected.signature.result)),
+                _ => None,
+            };
+            assert_eq!(result, expected.map(|name| it.type_of(name)), "{methods} with {arguments}");
+        });
+    }
+
+    #[test]
+    fn widening_wins_over_boxing_and_that_over_variable_arity() {
+        assert_call("Integer m(Integer a); long m(long a);", "int", Some("long"));
+        assert_call("int m(int a); Object m(Object a);", "Integer", Some("Object"));
+        assert_call("int m(int... a); Object m(Object a);", "int", Some("Object"));
+        assert_call("int m(int... a); Object m(Object a);", "", Some("int"));
+    }
+
+    #[test]
+    fn the_most_specific_method_wins_if_there_is_one() {
+        assert_call("Object m(Object a); Number m(Number a);", "Long", Some("Number"));
+        assert_call("double m(double a); float m(float a);", "long", Some("float"));
+        assert_call("int m(int a, long b); int m(long a, int b);", "int int", None);
+    }
+
+    #[test]
+    fn type_arguments_are_inferred_from_the_arguments() {
+        assert_call("<T> List<T> m(T a);", "int", Some("List<Integer>"));
+        assert_call("<T> T m(T a, T b);", "Exception Error", Some("Throwable"));
+        assert_call("<T> T m(Iterable<? super T> a);", "List<Number>", Some("Number"));
+        assert_call("<T> T m(T... a);", "int[]", Some("int[]"));
+        assert_call("<T> T m(List<T> a, List<T> b);", "List<Long> List<Number>", None);
+        assert_call("<T extends Number> T m(T a);", "String", None);
+    }
+}

@@ -1,0 +1,116 @@
+//! Which variables are constant, final or effectively final (JLS 4.12.4).
+//!
+//! That takes the whole program: a variable may change after the lambda that captures it, and the methods of a local
+//! class are compiled after the function that declares it.
+
+use crate::java::compiler::symbols::{ClassId, Field, FieldId, Place, Symbols, Type, VariableId};
+use crate::java::compiler::{Checked, Error};
+use crate::java::syntax::tree::{Constant, Name, Position, Variable};
+use crate::message::message;
+use crate::ordered::BTreeMap;
+
+#[derive(Default)]
+pub struct Variables {
+    locals: Vec<LocalState>,
+    /// Whether any code so far assigns it, by field. It ends with the last one that is assigned.
+    assigned_fields: Vec<bool>,
+    field_constants: BTreeMap<FieldId, Option<Constant>>,
+}
+
+#[derive(Default)]
+struct LocalState {
+    is_final: bool,
+    starts_unset: bool,
+    constant: Option<Constant>,
+    is_changed: bool,
+    /// The unit and position of its first use in a lambda or class.
+    captured_at: Option<(usize, Position, Name)>,
+    /// For a `catch` parameter: the checked exceptions that can reach it.
+    caught: Option<Vec<Type>>,
+}
+
+impl Variables {
+    pub fn declare(&mut self, is_final: bool) -> VariableId {
+        self.locals.push(LocalState { is_final, ..LocalState::default() });
+        self.locals.len() - 1
+    }
+
+    /// Only a variable that is declared `final` is a constant. Being effectively final is not enough.
+    pub fn initialize(&mut self, id: VariableId, constant: Option<Constant>) {
+        self.locals[id].constant = constant.filter(|_| self.locals[id].is_final);
+    }
+
+    pub fn constant(&self, id: VariableId) -> Option<Constant> {
+        self.locals[id].constant.clone()
+    }
+
+    pub fn leave_unset(&mut self, id: VariableId) {
+        self.locals[id].starts_unset = true;
+    }
+
+    /// Whether it can be in scope without a value.
+    pub fn starts_unset(&self, id: VariableId) -> bool {
+        self.locals[id].starts_unset
+    }
+
+    /// Returns whether the assignment is allowed. A plain one to a variable that starts unset counts as its first.
+    pub fn assign(&mut self, id: VariableId, is_compound: bool) -> bool {
+        let state = &mut self.locals[id];
+        state.is_changed |= is_compound || !state.starts_unset;
+        !(state.is_final && state.is_changed)
+    }
+
+    pub fn capture(&mut self, id: VariableId, place: &Place, at: Position, name: Name) {
+        self.locals[id].captured_at.get_or_insert((place.unit, at, name));
+    }
+
+    pub fn captured_at(&self, id: VariableId) -> Option<Position> {
+        self.locals[id].captured_at.as_ref().map(|(_, at, _)| *at)
+    }
+
+    pub fn capture_errors(&self) -> impl Iterator<Item = Error> {
+        let changed = self.locals.iter().filter(|state| state.is_changed).flat_map(|state| &state.captured_at);
+        changed.map(|(unit, at, name)| Error::new(*unit, *at, message!("java-not-effectively-final", name = &**name)))
+    }
+
+    pub fn set_caught(&mut self, id: VariableId, exceptions: Vec<Type>) {
+        self.locals[id].caught = Some(exceptions);
+    }
+
+    /// Throwing an unchanged `catch` parameter throws only what can reach it, whatever its type (JLS 11.2.2).
+    pub fn rethrown(&self, id: VariableId) -> Option<Vec<Type>> {
+        self.locals[id].caught.clone().filter(|_| !self.locals[id].is_changed)
+    }
+
+    /// Returns whether the assignment is allowed, in code that `initializes` a class or an instance of it.
+    pub fn assign_field(&mut self, symbols: &Symbols<'_>, id: FieldId, initializes: Option<ClassId>) -> bool {
+        self.assigned_fields.resize(self.assigned_fields.len().max(id + 1), false);
+        self.assigned_fields[id] = true;
+        let Field { owner, declaration, .. } = symbols.field(id);
+        declaration
+            .is_none_or(|field| !field.modifiers.is_final || (field.value.is_none() && initializes == Some(*owner)))
+    }
+
+    /// One assignment anywhere is enough, whereas javac needs one in each constructor (JLS 8.3.1.2).
+    pub fn check_final_fields(&self, symbols: &Symbols<'_>) -> Checked<()> {
+        for id in symbols.field_ids().filter(|id| self.assigned_fields.get(*id) != Some(&true)) {
+            let Field { owner, declaration, .. } = symbols.field(id);
+            if let Some(Variable { at, name, value: None, modifiers, .. }) = declaration
+                && modifiers.is_final
+                && !symbols.is_library_class(*owner)
+            {
+                return Err(symbols.inside(*owner).error(*at, message!("java-unassigned", name = &**name)));
+            }
+        }
+        Ok(())
+    }
+
+    /// `None` until it has been set.
+    pub fn field_constant(&self, id: FieldId) -> Option<&Option<Constant>> {
+        self.field_constants.get(&id)
+    }
+
+    pub fn set_field_constant(&mut self, id: FieldId, constant: Option<Constant>) {
+        self.field_constants.insert(id, constant);
+    }
+}
