@@ -1,4 +1,4 @@
-//! The native methods of the library's Kafka classes (`steplog.Channel` in `crate/java/kafka`).
+//! The native methods of the library's Kafka classes (`steplog.Channel` in `crate/java/steplog`).
 //!
 //! A Java thread orders a command, and then takes replies until there are none and parks. The next reply of that client
 //! wakes it. Which call a reply belongs to is left to the Java side.
