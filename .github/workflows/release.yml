@@ -15,12 +15,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # A Linux binary needs at least the glibc that it was built with.
-        os: [ubuntu-22.04, macos-latest, windows-latest]
+        os: [macos-latest, windows-latest]
         asset: [binary]
         include:
+          # A Linux binary can need the glibc that it was built with, so it is built on an old system.
+          - { os: ubuntu-latest, asset: binary, container: "rust:bullseye", options: --glibc 2.34 }
           - { os: ubuntu-latest, asset: tarball }
     runs-on: ${{ matrix.os }}
+    container: ${{ matrix.container }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -28,7 +30,7 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 20
-      - run: npm run release -- ${{ matrix.asset }} --tag "$GITHUB_REF_NAME"
+      - run: npm run release -- ${{ matrix.asset }} ${{ matrix.options }} --tag "$GITHUB_REF_NAME"
         shell: bash
       - uses: actions/upload-artifact@v5
         with:

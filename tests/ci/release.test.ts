@@ -7,6 +7,7 @@ import { strFromU8, unzipSync } from "fflate";
 
 import { root } from "../../www/scripts/root.mjs";
 import { steplog } from "../support/binary.mjs";
+import { isLinux } from "../support/platform.mjs";
 import { temporaryDirectory } from "../support/processes.mjs";
 
 function release(...args: string[]) {
@@ -17,7 +18,7 @@ function release(...args: string[]) {
 }
 
 test("a binary's archive has it with our licence and those of its crates", () => {
-  const { status, stderr, files } = release("binary", "--binary", steplog);
+  const { status, stderr, files } = release("binary", "--binary", steplog, ...(isLinux ? ["--glibc", "2.100"] : []));
   assert.equal(status, 0, stderr);
   const archive = unzipSync(readFileSync(files.join()));
   const entry = (name: string) => archive[name] ?? assert.fail(`no ${name}`);
@@ -25,6 +26,13 @@ test("a binary's archive has it with our licence and those of its crates", () =>
   for (const name of ["LICENSE", "NOTICE"])
     assert.equal(strFromU8(entry(`${name}.txt`)), readFileSync(join(root, name), "utf8"));
   assert.match(strFromU8(entry("third-party-licenses.txt")), /^## tokio /m);
+});
+
+test("a binary that needs a later glibc releases nothing", { skip: !isLinux }, () => {
+  // Rust's standard library needs 2.17.
+  const { status, stderr, files } = release("binary", "--binary", steplog, "--glibc", "2.9");
+  assert.deepEqual({ status, files }, { status: 1, files: [] });
+  assert.match(stderr, /needs glibc 2\.\d\d, but must run on 2\.9\./);
 });
 
 test("a tag or a binary of another version releases nothing", () => {

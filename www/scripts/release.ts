@@ -11,7 +11,8 @@ import { crateLicenses, licenseFiles } from "./licenses.js";
 import { root } from "./root.mjs";
 import { rust } from "./toolchain.mjs";
 
-const USAGE = "Usage: npm run release -- (tarball | binary [--binary PATH]) [--tag TAG] [--out DIRECTORY]";
+const USAGE =
+  "Usage: npm run release -- (tarball | binary [--binary PATH] [--glibc VERSION]) [--tag TAG] [--out DIRECTORY]";
 const EXECUTABLE = process.platform === "win32" ? "steplog.exe" : "steplog";
 /** A ZIP entry with Unix's mode of an executable file. */
 const EXECUTABLE_ENTRY = { os: 3, attrs: 0o100755 << 16 };
@@ -25,6 +26,17 @@ async function tryCommand(program: string, ...args: string[]): Promise<void> {
   await output(program, [...args, "run", "hello"]);
 }
 
+/** Rejects if the binary needs a later glibc than `oldest`. */
+async function checkGlibc(binary: string, oldest: string): Promise<void> {
+  if (!/^\d+\.\d+$/.test(oldest)) throw new Error(`--glibc ${oldest}: expected a version such as 2.34`);
+  const { compare } = new Intl.Collator("en", { numeric: true });
+  const versions = (await output("readelf", ["--version-info", binary])).match(/(?<=Name: GLIBC_)[\d.]+/g);
+  const needed = versions?.sort(compare).at(-1);
+  if (!needed) throw new Error(`${binary} names no version of glibc. Leave out --glibc.`);
+  if (compare(needed, oldest) > 0)
+    throw new Error(`${binary} needs glibc ${needed}, but must run on ${oldest}. Build it on an older system.`);
+}
+
 async function tarball(scratch: string): Promise<string> {
   await run("npm", ["pack", "--loglevel=warn", "--pack-destination", scratch]);
   const file = join(scratch, `steplog-${version}.tgz`);
@@ -33,11 +45,12 @@ async function tarball(scratch: string): Promise<string> {
   return file;
 }
 
-async function binaryArchive(scratch: string, given: string | undefined): Promise<string> {
+async function binaryArchive(scratch: string, given: string | undefined, glibc: string | undefined): Promise<string> {
   rust();
   if (!given) await run("cargo", ["build", "--release", "--locked"]);
   const binary = resolve(given ?? join(targetDirectory, "release", EXECUTABLE));
   await tryCommand(binary);
+  if (glibc !== undefined) await checkGlibc(binary, glibc);
   const target = await output("rustc", ["--print", "host-tuple"]);
   const files: Zippable = { [EXECUTABLE]: [readFileSync(binary), EXECUTABLE_ENTRY] };
   for (const [name, text] of licenseFiles(await crateLicenses(target, ["--package=steplog"])))
@@ -49,15 +62,20 @@ async function binaryArchive(scratch: string, given: string | undefined): Promis
 
 async function release(scratch: string): Promise<void> {
   const { values, positionals } = parseArgs({
-    options: { binary: { type: "string" }, tag: { type: "string" }, out: { type: "string" } },
+    options: {
+      binary: { type: "string" },
+      glibc: { type: "string" },
+      tag: { type: "string" },
+      out: { type: "string" },
+    },
     allowPositionals: true,
   });
-  const { binary, tag = `v${version}`, out = join(targetDirectory, "assets") } = values;
+  const { binary, glibc, tag = `v${version}`, out = join(targetDirectory, "assets") } = values;
   const asset = positionals.join(" ");
-  if (asset !== "binary" && (asset !== "tarball" || binary)) throw new Error(USAGE);
+  if (asset !== "binary" && (asset !== "tarball" || binary || glibc)) throw new Error(USAGE);
   if (tag !== `v${version}`)
     throw new Error(`The tag is ${tag}, but package.json has ${version}. Change the version, or tag v${version}.`);
-  const file = await (asset === "tarball" ? tarball(scratch) : binaryArchive(scratch, binary));
+  const file = await (asset === "tarball" ? tarball(scratch) : binaryArchive(scratch, binary, glibc));
   const destination = join(out, basename(file));
   mkdirSync(out, { recursive: true });
   copyFileSync(file, destination);
