@@ -4,16 +4,7 @@ import ts from "typescript-eslint";
 
 export default ts.config(
   {
-    ignores: [
-      "target/",
-      "node_modules/",
-      "dist/",
-      "www/pkg/",
-      "www/dist/",
-      "book/out/",
-      "tests/fixtures/",
-      "tests/wasm/generated/",
-    ],
+    ignores: ["target/", "node_modules/", "dist/", "www/pkg/", "www/dist/", "book/out/", "tests/fixtures/"],
   },
   js.configs.recommended,
   { files: ["**/*.mjs"], languageOptions: { globals: globals.node } },

@@ -1,3 +1,5 @@
+// Unit and documentation tests are native, so `wasm-pack test` finds none. This must precede the example below.
+#![cfg(not(all(target_arch = "wasm32", any(test, doctest))))]
 //! A Kafka you can step through.
 //!
 //! Brokers, their controller and Kafka clients as state machines without I/O ([`node`]), driven by one of two

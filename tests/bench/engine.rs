@@ -1,5 +1,8 @@
 //! Measures the simulator's speed in CPU time by running every experiment repeatedly. Prints one JSON object.
 
+#![cfg_attr(target_arch = "wasm32", no_main)]
+#![cfg(not(target_arch = "wasm32"))]
+
 use std::sync::Arc;
 
 use steplog::experiment::{Experiment, Lab};

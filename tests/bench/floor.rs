@@ -2,6 +2,9 @@
 //!
 //! It prints its port, and creates the file named by its argument for each connection.
 
+#![cfg_attr(target_arch = "wasm32", no_main)]
+#![cfg(not(target_arch = "wasm32"))]
+
 use std::fs::File;
 use std::io::{Read, Result, Write};
 use std::net::TcpListener;

@@ -1,8 +1,7 @@
 // The book: pictures and facts that are rendered at build time, the lab's place on the page, navigation, and printing.
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 
-import type { BookSections } from "../../www/src/site/book-files.js";
 import type { Catalog } from "../../www/src/site/catalog.js";
 import { SITE, button, expect, test, nextButton } from "./host.js";
 import { axeViolations } from "./lab.js";
@@ -128,91 +127,6 @@ test("the list has the lessons in learning order, then the exercises and every o
   await expect(page.locator("main ol li > code")).toHaveText(lessons);
   const others = await page.locator("main ul li > code").allTextContents();
   expect([...lessons, ...others]).toEqual(expect.arrayContaining(experiments.map(({ name }) => name)));
-});
-
-test("both languages have the same pages, with the same labs and facts", () => {
-  const experiments = new URL("../../book/experiments/", import.meta.url);
-  const embedded = (language: string): Record<string, { labs: string[]; facts: string[] }> => {
-    const source = new URL(`../../book/${language}/src/`, import.meta.url);
-    const pages = readdirSync(source).map((page) => {
-      const text = readFileSync(new URL(page, source), "utf8").replaceAll(/```.*?```|`.*?`/gs, "");
-      // The build does not run playgrounds, so it would not notice a wrong name.
-      for (const [, name = ""] of text.matchAll(/<step-lab [^>]*experiment="([^"]+)"/g))
-        expect(existsSync(new URL(name, experiments)), `${page}: ${name}`).toBe(true);
-      const [labs, facts] = [text.match(/<step-lab [^>]*>/g) ?? [], text.match(/<step-fact [^>]*>/g) ?? []];
-      return [page, { labs, facts: facts.toSorted() }] as const;
-    });
-    return Object.fromEntries(pages);
-  };
-  const english = embedded("en");
-  expect(english["acks.md"]?.labs).toContain('<step-lab experiment="acks-0">');
-  expect(embedded("zh")).toEqual(english);
-});
-
-test("the defaults in the chapters' tables are those that were recorded from Apache Kafka", () => {
-  const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
-  const { defaults } = JSON.parse(read("tests/oracle/facts/chapters.json")) as {
-    defaults: Record<string, Record<string, string | null>>;
-  };
-  for (const language of ["en", "zh"]) {
-    const pages = readdirSync(new URL(`../../book/${language}/src/`, import.meta.url));
-    const tables = pages.map((page) =>
-      /^## (?:Settings|配置建议)$.*?^## /ms.exec(read(`book/${language}/src/${page}`)),
-    );
-    let checked = 0;
-    for (const row of tables.flatMap((table) => table?.[0].split("\n") ?? [])) {
-      const [keys = "", stated = ""] = row.split("|").slice(-4);
-      const values = [...stated.replace("−", "-").matchAll(/(?:^ |, |、)`?(-?\d+(?! days| 天)|(?<=`)\w+)/g)];
-      for (const [index, [, key = ""]] of [...keys.matchAll(/`([a-z.]+)`/g)].entries()) {
-        const recorded = Object.values(defaults).flatMap((section) => section[key] ?? []);
-        const value = values[index]?.[1];
-        // Features are not settings, and some defaults are given in words.
-        if (recorded.length === 0 || value === undefined) continue;
-        expect(recorded, `${language}: ${row}`).toContain(value);
-        checked += 1;
-      }
-    }
-    expect(checked, language).toBeGreaterThan(50);
-  }
-});
-
-test("the example of leader epochs has the offsets that were recorded for its lab", () => {
-  const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
-  const { observed } = JSON.parse(read("tests/oracle/facts/leader-epoch-truncation.json")) as {
-    observed: { sends: { value: string; offset: number }[] }[];
-  };
-  const sends = observed[0]?.sends ?? [];
-  const truncated = sends.filter(({ value }) => value.startsWith("alone-")).map(({ offset }) => offset);
-  const [first = 0] = truncated;
-  for (const [language, sentence] of [
-    ["en", `epoch 0 ends at offset ${first}.`],
-    ["zh", `纪元 0 结束于位移 ${first}。`],
-  ] as const) {
-    const text = read(`book/${language}/src/replication.md`);
-    expect(text).toContain(`| 0–${first - 1} | ${truncated.join(" | ")} |`);
-    expect(text).toContain(sentence);
-  }
-});
-
-test("a reworded heading keeps its published anchor", () => {
-  const read = (path: string): string => readFileSync(new URL(path, import.meta.url), "utf8");
-  for (const line of read("../fixtures/book-anchors.txt").trim().split("\n")) {
-    const [page, ...anchors] = line.split(" ");
-    const text = read(`../../www/dist/book/${page}`);
-    const missing = anchors.filter((id) => !text.includes(`id="${id}"`));
-    expect.soft(missing, `${page}: add {#anchor} to the heading`).toEqual([]);
-  }
-});
-
-test("every lesson, exercise and challenge has a section", async ({ request }) => {
-  const { groups, experiments } = (await (await request.get("/experiments/index.json")).json()) as Catalog;
-  const sections = (await (await request.get("/book/sections.json")).json()) as BookSections;
-  const tasks = experiments.filter(({ name, isExercise }) => isExercise || name.startsWith("challenge-"));
-  for (const language of ["en", "zh"] as const) {
-    const names = [...groups.flatMap(({ lessons }) => lessons), ...tasks.map(({ name }) => name)];
-    expect(names.filter((name) => !sections[language][name])).toEqual([]);
-  }
-  expect(sections.en["acks-and-failover"]?.url).toBe("acks.html#when-the-leader-fails");
 });
 
 test("only one stylesheet blocks a chapter's rendering, and its own script is small", async ({ page, request }) => {

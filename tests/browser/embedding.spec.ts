@@ -1,14 +1,6 @@
 // <step-lab> in somebody else's page, as docs/embed/embedding.md describes it. Every host page here has a strict CSP.
-import { execFileSync } from "node:child_process";
-
 import { LESSON } from "../support/doc-examples.js";
 import { CSP, SITE, button, changeSetting, expect, test, nextButton } from "./host.js";
-
-test("importing the script under Node does not throw", () => {
-  const script = new URL("../../www/dist/step-lab.js", import.meta.url).href;
-  const program = `await import(${JSON.stringify(script)}); console.log("imported")`;
-  expect(execFileSync("node", ["--input-type=module", "-e", program], { encoding: "utf8" })).toBe("imported\n");
-});
 
 test("every view works under the CSP, a sub-path and a versioned URL, and loads on demand", async ({ page, host }) => {
   const requests: string[] = [];

@@ -1,8 +1,6 @@
 // The search of the landing page and of the book, with queries that a reader would type.
 import type { Locator } from "@playwright/test";
 
-import type { BookSections } from "../../www/src/site/book-files.js";
-import { Search, type SearchIndex } from "../../www/src/site/search.js";
 import { SITE, expect, test } from "./host.js";
 
 /** What a query must find: an experiment on the landing page, and a chapter in the book. */
@@ -80,66 +78,6 @@ const QUERIES: Record<"en" | "zh", Query[]> = {
   ],
 };
 
-/** Headings as tutorials word them, by the experiment that each must lead to. */
-const HEADINGS: Record<"en" | "zh", Record<string, string[]>> = {
-  en: {
-    compaction: ["Understanding Log Compaction", "Compaction for the impatient zebra"],
-    "at-least-once": ["Commits and Offsets", "Delivery Semantics"],
-    "async-and-sync-sends": ["Sending Asynchronously"],
-  },
-  zh: {
-    "interceptor-chain": ["配置拦截器"],
-    "async-and-sync-sends": ["回调方法", "异步发送", "同步发送", "数据发送流程"],
-    "keys-and-partitions": ["消息分区"],
-    "explicit-partition": ["指定分区"],
-    "sticky-partitioner": ["未指定分区"],
-    "partitioner-class": ["分区器", "配置分区器"],
-    "linger-and-batches": ["生产者如何提高吞吐量"],
-    "recommended-producer": ["生产者配置"],
-    "acks-0": ["ACK = 0", "ＡＣＫ＝０", "静默丢失"],
-    "acks-and-failover": ["消息可靠性", "ACK = 1", "ACK = -1"],
-    "idempotent-producer": ["去重 & 有序", "数据重试", "数据幂等性", "重复性校验"],
-    "retries-and-ordering": ["数据乱序"],
-    "isolation-level": ["数据事务", "事务代码"],
-    "transaction-requests": ["事务发送流程", "事务提交流程"],
-    "exactly-once": ["消费者事务"],
-    "database-writes": ["事务的边界"],
-    "at-least-once": ["传输语义", "偏移量提交"],
-    "broker-check-chain": ["ACKS 校验", "内部主题校验", "序列号校验"],
-    "min-insync-replicas": ["应答及副本数量"],
-    "segment-roll": ["存储消息", "存储组件", "数据存储", "文件格式", "日志文件滚动"],
-    "batch-anatomy": ["批次头", "数据体", "数据含义"],
-    "read-from-offset": ["索引文件"],
-    "time-index": ["时间索引文件"],
-    "flush-and-power-cut": ["数据刷写"],
-    retention: ["文件清理策略"],
-    "high-watermark": ["副本同步", "HW", "LEO"],
-    "follower-fetch": ["同步线程", "同步请求", "处理数据响应", "更新偏移量", "HW 的传递"],
-    "follower-log-start": ["LSO"],
-    "truncation-by-high-watermark": ["数据一致性"],
-    "alter-partition": ["ISR 变化和传播"],
-    "topics-and-offsets": ["消费消息", "消费的基本步骤"],
-    "long-poll": ["消费方式：push & pull"],
-    "join-group": ["调度（协调）器"],
-    "partition-assignment": ["消费者分配策略"],
-    "starting-offset": ["起始偏移量"],
-    seek: ["指定偏移量消费", "指定时间消费"],
-    "consumer-offsets-partition": ["偏移量的保存"],
-  },
-};
-
-const SECTION_NUMBERS = [
-  "3.1.4.",
-  "## 3.1 ",
-  "３．１　",
-  "3. ",
-  "三、",
-  "（3）",
-  "第 3 章 ",
-  "实验三：",
-  "Chapter 3: ",
-];
-
 const TOP = 3;
 
 /** The URLs of the first results, one in each line. */
@@ -164,34 +102,6 @@ for (const language of ["en", "zh"] as const) {
       expect.soft(await top(page.locator(".results .experiments a")), query).toContain(`experiment=${experiment}\n`);
       expect.soft(await top(page.locator(".results .sections a")), query).toContain(`/${language}/${chapter}.html`);
     }
-  });
-
-  test(`a tutorial's heading leads to its lab, with any numbering: ${language}`, async ({ request }) => {
-    const json = async (path: string): Promise<unknown> => (await request.get(path)).json();
-    const experiments = new Search((await json(`/experiments/search-${language}.json`)) as SearchIndex);
-    const book = new Search((await json(`/book/${language}/search.json`)) as SearchIndex);
-    const sections = ((await json("/book/sections.json")) as BookSections)[language];
-    const first = (search: Search, query: string): string[] =>
-      search
-        .find(query)
-        .slice(0, TOP)
-        .map(({ id }) => id);
-    for (const [name, headings] of Object.entries(HEADINGS[language])) {
-      const pages = [sections[name]?.url, `experiments/${name}.html`];
-      for (const heading of headings) {
-        expect.soft(first(experiments, heading), heading).toContain(name);
-        expect
-          .soft(
-            first(book, heading).filter((id) => pages.includes(id)),
-            heading,
-          )
-          .not.toEqual([]);
-      }
-    }
-    for (const number of SECTION_NUMBERS)
-      expect.soft(book.find(`${number}ACKS 校验`), number).toEqual(book.find("ACKS 校验"));
-    expect(first(experiments, "2PC")).toContain("transaction-commit");
-    expect(book.find("4.3.0")).not.toEqual([]);
   });
 
   test(`the book finds the chapter near the top: ${language}`, async ({ page }) => {

@@ -1,5 +1,6 @@
-// Runs the project's checks two at a time, prints their output, and sums their test counts.
+// Runs the project's checks concurrently, prints their output, and sums their test counts.
 import { spawn } from "node:child_process";
+import { constants, setPriority } from "node:os";
 import { root } from "../../www/scripts/root.mjs";
 import { spawnable } from "../../www/scripts/spawnable.mjs";
 
@@ -13,13 +14,14 @@ const COUNTS = [
   { of: /^(\d+) passed, (\d+) failed$/gm, read: (m) => [Number(m[1]), Number(m[2])] }, // our own programs
 ];
 
-function run(command, args, env) {
+function run({ command: [program, ...args], env, hasLowPriority }) {
   return new Promise((resolve) => {
-    const child = spawn(...spawnable(command, args), {
+    const child = spawn(...spawnable(program, args), {
       cwd: root,
       env: { ...process.env, FORCE_COLOR: "0", NO_COLOR: "1", ...env },
       stdio: ["ignore", "pipe", "pipe"],
     });
+    if (hasLowPriority && child.pid) setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
     let output = "";
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding("utf8").on("data", (text) => (output += text));
@@ -28,19 +30,20 @@ function run(command, args, env) {
   });
 }
 
-/** Many checks use one core or mostly wait. */
+/** Many checks use only one core. */
 const CONCURRENT_CHECKS = 2;
 const REMINDER_MS = 30_000;
 /** The last lines of a failed check are repeated at the end, because a CI log may keep only its end. */
 const REPEATED_LINES = 80;
 
 /** Prints the check's output in one piece when it ends, so that concurrent checks do not interleave. */
-async function runCheck({ name, command, env, counts }) {
+async function runCheck(check) {
+  const { name, command, counts } = check;
   const started = Date.now();
   const seconds = () => Math.round((Date.now() - started) / 1000);
   console.log(`── ${name}: ${command.join(" ")}`);
   const reminder = setInterval(() => console.log(`── ${name}: running for ${seconds()} s`), REMINDER_MS);
-  const { code, output } = await run(command[0], command.slice(1), env);
+  const { code, output } = await run(check);
   clearInterval(reminder);
   let [passed, failed] = [0, 0];
   if (counts)
@@ -57,14 +60,18 @@ async function runCheck({ name, command, env, counts }) {
   return { passed, failed, output };
 }
 
+function hasRoom(check, running) {
+  if ([check, ...running].some(({ isExclusive }) => isExclusive)) return running.length === 0;
+  return running.filter(({ waits }) => waits === check.waits).length < (check.waits ? 1 : CONCURRENT_CHECKS);
+}
+
 /** Starts each check, in order, as soon as it can run. Returns a map from check to result. */
 async function schedule(checks, passedChecks) {
   const withNeeds = (check) => [...check.needs.flatMap(withNeeds), check];
   const waiting = new Set(checks.flatMap(withNeeds));
   const running = new Map();
   const results = new Map();
-  const slots = (check) => ([check, ...running.keys()].some(({ isExclusive }) => isExclusive) ? 1 : CONCURRENT_CHECKS);
-  const canStart = (check) => running.size < slots(check) && check.needs.every((need) => results.has(need));
+  const canStart = (check) => hasRoom(check, [...running.keys()]) && check.needs.every((need) => results.has(need));
   const start = async (check) => {
     const broken = check.needs.find((need) => results.get(need).failed > 0);
     if (broken) console.log(`── ${check.name}: not run, because ${broken.name} failed`);
@@ -82,10 +89,7 @@ async function schedule(checks, passedChecks) {
   return results;
 }
 
-/**
- * A check is `{ name, command: [program, ...args], needs: [check…], env?, counts?, isExclusive? }`. With `counts`, its
- * output must contain a runner's summary line, whose tests are counted. Otherwise the check counts as one test.
- */
+/** @param {import("./parts.ts").Check[]} checks */
 export async function runAll(checks, passedChecks, resumes) {
   const skipped = checks.filter(({ name }) => resumes && passedChecks.has(name));
   for (const { name } of skipped) console.log(`── ${name}: passed earlier on these sources`);

@@ -1,5 +1,8 @@
 //! Compresses or decompresses standard input. `tests/codecs` compares it with the reference implementations.
 
+#![cfg_attr(target_arch = "wasm32", no_main)]
+#![cfg(not(target_arch = "wasm32"))]
+
 use std::error::Error;
 use std::io::{Read, Write, stdin, stdout};
 

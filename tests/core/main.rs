@@ -1,5 +1,7 @@
 //! Tests of single components through their public API, without the simulator or sockets.
 
+#![cfg(not(target_arch = "wasm32"))]
+
 mod broker;
 mod catalogs;
 mod client;

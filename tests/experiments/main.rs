@@ -5,6 +5,9 @@
 //! Hashes are compared with `steplog run`, which keeps no trace. With the installed binary, the same comparison shows
 //! that the profiles agree.
 
+#![cfg_attr(target_arch = "wasm32", no_main)]
+#![cfg(not(target_arch = "wasm32"))]
+
 #[path = "../support/binary.rs"]
 mod binary;
 

@@ -1,6 +1,8 @@
 //! The load of `npm run test:kill`: sends numbered records until its stdin is closed, and prints a line for every
 //! acknowledged one: `partition offset id`.
 
+#![cfg_attr(target_arch = "wasm32", no_main)]
+#![cfg(not(target_arch = "wasm32"))]
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)] // Real processes run on real time.
 
 use std::error::Error;

@@ -3,6 +3,8 @@
 //! It writes each input to `output-PROTOCOL` and to `compacted-PROTOCOL`, and prints a line for each commit. The value
 //! names the input and the transaction, so that a record of an aborted transaction differs from the committed one.
 
+#![cfg_attr(target_arch = "wasm32", no_main)]
+#![cfg(not(target_arch = "wasm32"))]
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)] // Real processes run on real time.
 
 use std::collections::BTreeMap;

@@ -12,7 +12,7 @@ import { root } from "../../www/scripts/root.mjs";
 import { serveSite } from "../../www/scripts/static-server.ts";
 import { steplog as nativeBinary } from "../support/binary.mjs";
 import { isWindows } from "../support/platform.mjs";
-import { expect, expectLessonRuns, expectPlaygroundRuns, printedUrl, test } from "./fixtures.ts";
+import { expect, expectLessonRuns, printedUrl, test } from "./fixtures.ts";
 import { bin, newDirectory, project, start, steplog } from "./project.ts";
 
 const ORDERS = readFileSync(join(root, "tests/examples/html/orders.toml"), "utf8");
@@ -291,17 +291,6 @@ test("an author's facts are not attributed to Kafka, and a failed one is shown",
   await page.getByRole("button", { name: "1 fact does not hold" }).click();
   await expect(page.locator("step-checks")).toContainText("Expected values come from the experiment file.");
   await expect(page.locator("step-checks")).not.toContainText("recorded from Apache Kafka");
-});
-
-test("the site's single file has the lessons and the playground, offline", async ({ page, context }) => {
-  const file = join(newDirectory(), "alone.html");
-  writeFileSync(file, readFileSync(join(root, "www/dist/steplog.html")));
-  await context.setOffline(true);
-  await page.goto(`${pathToFileURL(file).href}?lang=en&experiment=hello`);
-  await page.locator('.catalog a[href$="experiment=acks-and-failover"]').first().click();
-  await expectLessonRuns(page.locator('step-lab[experiment="acks-and-failover"]'));
-  await page.locator("#playground").click();
-  await expectPlaygroundRuns(page.locator('step-lab[mode="playground"]'));
 });
 
 test("lab serves an author's own site, whose files may have any name, and nothing beside it", async ({

@@ -1,7 +1,8 @@
 // The examples of tests/examples, each installed from the tarball. Sites are served under a sub-path.
 // sites.spec.ts has those with several pages.
-import { appendFileSync, existsSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import type { Page } from "@playwright/test";
 
 import { root } from "../../www/scripts/root.mjs";
@@ -16,7 +17,7 @@ import {
   printedUrl,
   test,
 } from "./fixtures.ts";
-import { installExample, npm, run } from "./project.ts";
+import { installExample, newDirectory, npm, run } from "./project.ts";
 
 const ON_LOOPBACK = ["--host", "127.0.0.1", "--port", "0", "--base", SUB_PATH];
 /** The manual's form for Markdown, and its form for HTML, which Markdown breaks. */
@@ -47,6 +48,17 @@ test("the built site, with its book", async ({ page, servers }) => {
   await expect(page).toHaveURL(new RegExp(`${SUB_PATH}book/en/`));
   await page.goto(new URL("embedding.html", page.url()).href);
   await expectLessonRuns(page.locator("step-lab").first(), "Broker");
+});
+
+test("the site's single file has the lessons and the playground, offline", async ({ page, context }) => {
+  const file = join(newDirectory(), "alone.html");
+  writeFileSync(file, readFileSync(join(root, "www/dist/steplog.html")));
+  await context.setOffline(true);
+  await page.goto(`${pathToFileURL(file).href}?lang=en&experiment=hello`);
+  await page.locator('.catalog a[href$="experiment=acks-and-failover"]').first().click();
+  await expectLessonRuns(page.locator('step-lab[experiment="acks-and-failover"]'));
+  await page.locator("#playground").click();
+  await expectPlaygroundRuns(page.locator('step-lab[mode="playground"]'));
 });
 
 test("mdBook @long", async ({ page, servers }) => {

@@ -14,6 +14,5 @@ export default defineConfig({
   fullyParallel: true,
   workers: 2,
   reporter: "list",
-  outputDir: "../../target/playwright-package",
   use: { viewport: { width: 1280, height: 900 }, launchOptions: chromium ? { executablePath: chromium } : {} },
 });

@@ -243,7 +243,7 @@ fn a_condition_that_can_become_true_gets_none() {
     ] {
         assert_eq!(goal(condition), [""; 0], "{condition}");
     }
-    for lesson in steplog::native::experiment::all_lessons().unwrap() {
+    for lesson in crate::all_lessons() {
         assert_eq!(lesson.warnings, [], "{}", lesson.name);
     }
 }

@@ -228,7 +228,7 @@ fn check_fact(experiment: &Experiment, fact: &Fact, mismatches: &mut Mismatches)
 /// such facts, and repeats such as twins, are left out.
 fn judged_variants() -> Vec<Experiment> {
     let mut experiments = Vec::new();
-    for variant in experiment::all_lessons().unwrap().into_iter().flat_map(|lesson| lesson.variants) {
+    for variant in crate::all_lessons().into_iter().flat_map(|lesson| lesson.variants) {
         let mut experiment = variant.experiment;
         experiment.facts.retain(|fact| !variant.unjudged.contains(&fact.name));
         if !experiment.facts.is_empty() && !experiments.contains(&experiment) {
@@ -377,7 +377,7 @@ fn experiments_are_unchanged_since_they_were_recorded() {
 
 #[test]
 fn an_experiment_compiles_to_bytes_and_back() {
-    for lesson in experiment::all_lessons().unwrap() {
+    for lesson in crate::all_lessons() {
         assert_eq!(Lesson::from_bytes(&lesson.to_bytes()).unwrap(), lesson);
         let experiment = &lesson.variants[0].experiment;
         assert_eq!(&Experiment::from_bytes(&experiment.to_bytes()).unwrap(), experiment);

@@ -1,5 +1,7 @@
 //! Tests of the simulator, and of clusters, experiments and views that run in it.
 
+#![cfg(not(target_arch = "wasm32"))]
+
 mod application_programs;
 mod clients;
 mod compat;
@@ -29,3 +31,13 @@ mod socket_limits;
 mod support;
 mod tools;
 mod view;
+
+use std::sync::LazyLock;
+
+use steplog::experiment::Lesson;
+
+/// Reads them once, because compiling their Java takes seconds.
+fn all_lessons() -> Vec<Lesson> {
+    static LESSONS: LazyLock<Vec<Lesson>> = LazyLock::new(|| steplog::native::experiment::all_lessons().unwrap());
+    LESSONS.clone()
+}

@@ -55,7 +55,7 @@ export function otherBrowsers() {
     apt("Firefox and WebKitGTK", ["firefox-esr", "webkit2gtk-driver", "xvfb"], elsewhere);
 }
 
-/** wasm-pack and the test runner that it calls. They handle one small module, so unoptimized builds are fast enough. */
+/** wasm-pack and the test runner that it calls. Optimizing them would take longer than it saves. */
 export function wasmPack() {
   const cargo = "cargo install --debug --config profile.dev.debug=false --target-dir target/tools".split(" ");
   if (!version("wasm-pack")) install("wasm-pack", ...cargo, "wasm-pack", "--locked");

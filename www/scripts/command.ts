@@ -11,11 +11,11 @@ import { spawnable } from "./spawnable.mjs";
 export const targetDirectory = resolve(root, process.env["CARGO_TARGET_DIR"] ?? "target");
 
 /** Rejects if the command fails. Its output goes to the terminal. */
-export async function run(program: string, args: string[], { lowPriority = false } = {}): Promise<void> {
+export async function run(program: string, args: string[], { lowPriority = false, env = {} } = {}): Promise<void> {
   const child = spawn(...spawnable(program, args), {
     cwd: root,
     // Two Cargo processes run at once, and their progress bars would overwrite each other.
-    env: { ...process.env, CARGO_TERM_PROGRESS_WHEN: "never" },
+    env: { ...process.env, CARGO_TERM_PROGRESS_WHEN: "never", ...env },
     stdio: ["ignore", "inherit", "inherit"],
   });
   if (lowPriority && child.pid) setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);

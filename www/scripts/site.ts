@@ -53,11 +53,11 @@ interface SiteOptions {
 }
 
 export async function buildSite(options: SiteOptions): Promise<void> {
-  const profile = options.kind === "published" ? "web-dist" : "web";
+  const profile = options.kind === "published" ? "web-dist" : "dev";
   await Promise.all([
     step("Compile the engine to wasm", () => compileWasm(profile)),
     // The engine takes longest, and for a third of that time it uses one core. The tools then get the other.
-    step("Compile the build tools", () => compileXtask(profile === "web")),
+    step("Compile the build tools", () => compileXtask(profile === "dev")),
   ]);
   await step("Write the wasm's bindings", () => bindWasm(profile));
   await assembleSite(options);

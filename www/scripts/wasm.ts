@@ -10,8 +10,8 @@ import { root } from "./root.mjs";
 import { unlessUpToDate } from "./up-to-date.js";
 import { xtask } from "./xtask.js";
 
-/** The Cargo profile for one's own machine, or for tests and publishing. CONTRIBUTING.md describes them. */
-export type Profile = "web" | "web-dist";
+/** The Cargo profile for one's own machine, or for publishing. CONTRIBUTING.md describes them. */
+export type Profile = "dev" | "web-dist";
 
 const TARGET = "wasm32-unknown-unknown";
 const BINDINGS = join(root, "www/pkg");
@@ -25,6 +25,8 @@ const MODULES = [
   { name: "steplog", crate: "steplog", features: "compact-maps", publishedFlags: [LIMITED_INLINING] },
 ];
 
+type Module = (typeof MODULES)[number];
+
 /** What rustc emits by default. Browsers have supported all of it since 2022. */
 const WASM_FEATURES = [
   "bulk-memory",
@@ -35,27 +37,38 @@ const WASM_FEATURES = [
   "multivalue",
 ];
 
-export async function compileWasm(profile: Profile): Promise<void> {
+export const compileWasm = (profile: Profile): Promise<void> =>
+  profile === "dev" ? compileLocal() : compilePublished();
+
+/** The examples in crate/wasm. RUSTFLAGS would replace the flags of .cargo/config.toml, which optimize them. */
+function compileLocal(): Promise<void> {
+  const examples = MODULES.map(({ name }) => `--example=${name}-wasm`);
+  return run("cargo", ["build", "--target", TARGET, ...examples], { env: { RUSTFLAGS: undefined } });
+}
+
+async function compilePublished(): Promise<void> {
   // Keeps the builder's home directory out of panic messages.
   const cargoHome = process.env["CARGO_HOME"] ?? join(homedir(), ".cargo");
   const rustflags = JSON.stringify([`--remap-path-prefix=${cargoHome}=cargo`]);
   for (const { crate, features, publishedFlags } of MODULES)
     await run("cargo", [
       ...["rustc", "--package", crate, "--lib", "--crate-type=cdylib", "--features", features],
-      ...["--profile", profile, "--target", TARGET, "--config", `target.${TARGET}.rustflags=${rustflags}`],
-      ...["--", ...(profile === "web-dist" ? publishedFlags : [])],
+      ...["--profile", "web-dist", "--target", TARGET, "--config", `target.${TARGET}.rustflags=${rustflags}`],
+      ...["--", ...publishedFlags],
     ]);
 }
 
 export function bindWasm(profile: Profile): Promise<void> {
-  const compiled = (crate: string): string =>
-    join(targetDirectory, TARGET, profile, `${crate.replaceAll("-", "_")}.wasm`);
-  const bind = async ({ name, crate }: (typeof MODULES)[number]): Promise<void> => {
-    await xtask("bind", compiled(crate), name, BINDINGS);
-    if (profile === "web-dist") await optimize(join(BINDINGS, `${name}_bg.wasm`));
+  const compiled = ({ name, crate }: Module): string => {
+    const file = profile === "dev" ? `debug/examples/${name}_wasm` : `${profile}/${crate.replaceAll("-", "_")}`;
+    return join(targetDirectory, TARGET, `${file}.wasm`);
+  };
+  const bind = async (module: Module): Promise<void> => {
+    await xtask("bind", compiled(module), module.name, BINDINGS);
+    if (profile === "web-dist") await optimize(join(BINDINGS, `${module.name}_bg.wasm`));
   };
   const inputs = [
-    ...MODULES.map(({ crate }) => compiled(crate)),
+    ...MODULES.map(compiled),
     ...["wasm", "function-order", "licenses"].map((name) => `www/scripts/${name}.ts`),
   ];
   return unlessUpToDate("bindings", { inputs, outputs: [BINDINGS] }, async () => {

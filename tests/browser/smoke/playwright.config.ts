@@ -5,7 +5,7 @@ import chromium from "../playwright.config.js";
 
 export default defineConfig({
   ...chromium,
-  testMatch: "*.smoke.ts",
+  projects: [{ testMatch: "*.smoke.ts" }],
   timeout: 180_000,
   expect: { timeout: 30_000 },
   outputDir: "../../../target/playwright-smoke",

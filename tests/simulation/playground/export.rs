@@ -30,7 +30,7 @@ pub(super) fn run(text: &str) -> (BTreeMap<String, Option<Value>>, Playground) {
 
 #[test]
 fn every_experiment_is_read_back_as_it_was_written() {
-    for lesson in experiment::all_lessons().unwrap() {
+    for lesson in crate::all_lessons() {
         let experiment = &lesson.variants[0].experiment;
         let read = compile(&experiment.to_toml()).variants.remove(0).experiment;
         let read = Experiment { name: experiment.name.clone(), ..read };

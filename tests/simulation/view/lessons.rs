@@ -11,7 +11,7 @@ fn options() -> SceneOptions {
 #[test]
 fn no_lesson_has_a_problem_in_any_combination_of_knobs() {
     let mut problems = Vec::new();
-    for lesson in experiment::all_lessons().unwrap() {
+    for lesson in crate::all_lessons() {
         for variant in lesson.variants.iter().filter(|variant| !variant.presentation.steps.is_empty()) {
             let found = Explanation::of(variant, &options()).unwrap().problems;
             problems.extend(found.iter().map(|problem| format!("{} {:?}: {problem}", lesson.name, variant.choices)));

@@ -1,0 +1,96 @@
+//! `wasm-pack test --headless --chrome`: the page's engine, through the API that the page uses, in a real browser.
+
+#![cfg(target_arch = "wasm32")]
+
+mod engine;
+
+use js_sys::{Array, JSON, Object};
+use serde_json::json;
+use wasm_bindgen::JsValue;
+use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+
+use crate::engine::{EXPERIMENTS, Session, get, has_java, to_js};
+
+// The WebDriver times out on a page whose main thread is busy for 30 s.
+wasm_bindgen_test_configure!(run_in_dedicated_worker);
+
+/// Computes a run in slices, and moves to its end.
+fn run(name: &str) -> Session {
+    let session = Session::new(&EXPERIMENTS[name], None, &Object::new()).unwrap();
+    while get(&session.work(8.0), "done") != JsValue::TRUE {}
+    session.seek_end();
+    session
+}
+
+/// Returns how many facts it has checked.
+fn check_facts(name: &str) -> usize {
+    let session = run(name);
+    let checks = session.checks();
+    session.free();
+    let failures = Array::from(&get(&checks, "failures"));
+    assert_eq!(failures.length(), 0, "{name}: {failures:?}");
+    let mut facts = Array::from(&get(&checks, "facts")).to_vec();
+    facts.retain(|fact| !get(fact, "holds").is_undefined());
+    for fact in &facts {
+        assert_eq!(get(fact, "holds"), true, "{name}: {fact:?}");
+    }
+    facts.len()
+}
+
+/// Checks the experiments with Java programs, or all others. Those of the book's output listings must have facts.
+fn check_experiments(with_java: bool) {
+    let listings = include_str!("../../book/listings.toml");
+    let mut listed = 0;
+    for (name, _) in EXPERIMENTS.iter().filter(|(_, compiled)| has_java(compiled) == with_java) {
+        let checked = check_facts(name);
+        if listings.contains(&format!("experiment = {name:?}")) {
+            assert!(checked > 0, "{name}: no fact was checked");
+            listed += 1;
+        }
+    }
+    assert!(listed > 0, "book/listings.toml names none of these experiments");
+}
+
+#[wasm_bindgen_test]
+fn every_experiment_with_scripts_has_its_recorded_facts() {
+    check_experiments(false);
+}
+
+#[wasm_bindgen_test]
+fn every_experiment_with_a_java_program_has_its_recorded_facts() {
+    check_experiments(true);
+}
+
+#[wasm_bindgen_test]
+fn a_replay_from_the_middle_ends_where_the_first_run_did() {
+    let session = run("acks-0");
+    let first_run = session.hash();
+    session.seek(5_000_000.0);
+    assert_ne!(session.hash(), first_run);
+    for _ in 0..20 {
+        session.step("event", 1, false);
+        session.step("event", -1, false);
+    }
+    session.seek(f64::from(i32::MAX));
+    assert_eq!(session.hash(), first_run);
+}
+
+#[wasm_bindgen_test]
+fn seeking_back_restores_the_same_views() {
+    let session = run("acks-0");
+    let options = to_js(json!({ "columns": 12, "chips": 6, "topics": [] }));
+    let draw = |session: &Session| {
+        [session.scene(&options), session.sequence(0.0, false)].map(|view| JSON::stringify(&view).unwrap())
+    };
+    session.seek(3_050_000.0);
+    let first = draw(&session);
+    session.seek(20_000_000.0);
+    session.seek(3_050_000.0);
+    assert_eq!(draw(&session), first);
+}
+
+#[wasm_bindgen_test]
+fn a_truncated_lesson_is_rejected_with_a_message() {
+    let error = Session::new(&EXPERIMENTS["acks-0"][..40], None, &Object::new()).err().unwrap();
+    assert!(get(&error, "message").as_string().unwrap().contains("truncated or corrupt"));
+}

@@ -1,0 +1,75 @@
+// The links and saved work of earlier releases give the released results.
+import { readFileSync, readdirSync } from "node:fs";
+import { test } from "node:test";
+import { gunzipSync, inflateRawSync } from "node:zlib";
+// Node 20 has no assertion like `toMatchObject`.
+import { expect } from "@playwright/test";
+
+import * as engine from "../../www/pkg/steplog.js";
+import { readJavaLibrary } from "../../www/scripts/java-library.js";
+import { loadEngine } from "../../www/src/engine/node.js";
+import { RELEASES, type Released, knobsOf } from "../support/released-links.js";
+
+const inRepository = (path: string): URL => new URL(`../../${path}`, import.meta.url);
+const read = (path: string): Buffer => readFileSync(inRepository(path));
+const builtIn = (name: string): Buffer => read(`www/dist/experiments/${name}.bin`);
+
+const TERMINALS = [0, 1, 2, 3];
+const SLICE_MS = 10;
+
+loadEngine();
+engine.setJavaLibrary(readJavaLibrary());
+
+function outcomeOf(link: URLSearchParams): Released["outcome"] {
+  const [name, file] = [link.get("preset") ?? link.get("lab") ?? "", link.get("file")];
+  const compiled = file
+    ? engine.compile(name, "experiment.toml", inflateRawSync(Buffer.from(file, "base64url")).toString())
+    : builtIn(name);
+  const session = new engine.Session(compiled, BigInt(link.get("seed") ?? ""), knobsOf(link));
+  const [isLive, us] = [link.get("mode") === "playground", Number(link.get("at"))];
+  if (isLive) session.runUntil(0);
+  session.openLink(link.getAll("act"));
+  if (isLive) session.runUntil(us);
+  let progress = session.work(SLICE_MS);
+  while (!progress.ready || !progress.done) progress = session.work(SLICE_MS);
+  expect(progress.unapplied, String(link)).toEqual([]);
+  if (isLive) session.seek(us);
+  else session.seekEnd();
+  const { totals, nodes } = session.scene({ columns: 1, chips: 1 });
+  const outcome = { totals, nodes: Object.fromEntries(nodes.map(({ id, status }) => [id, status])) };
+  if (!isLive) return outcome;
+  const lines = TERMINALS.flatMap((id) => session.terminal(id).lines);
+  const programs = session.lesson().clients.filter(({ isJava }) => isJava);
+  return {
+    ...outcome,
+    java: Object.fromEntries(programs.map(({ name }) => [name, session.javaProcess(name, false)?.files[0]?.text])),
+    topics: Object.fromEntries(session.controls().topics.map(({ name, partitions }) => [name, partitions])),
+    errors: session.journal().flatMap(({ error }) => error?.en.split(":")[0] ?? []),
+    printed: lines.filter(({ kind }) => kind === "stdout").map(({ text }) => text),
+  };
+}
+
+for (const { release, links, saved } of RELEASES)
+  test(`the links and saved work of release ${release} give the released results`, () => {
+    for (const { about, link, outcome } of [...links, ...saved.pages])
+      expect(outcomeOf(new URLSearchParams(link)), about).toMatchObject(outcome);
+  });
+
+// Otherwise the engine could place only the first action of a version 1 link: see crate/src/session/link/version_1.rs.
+test("every experiment of release 0.1.0 still has the event numbers that its links use", () => {
+  const files = readdirSync(inRepository("www/public/links-v1"));
+  expect(files).toHaveLength(58);
+  const renumbered = files.filter((file) => {
+    const table = gunzipSync(read(`www/public/links-v1/${file}`)).toString();
+    const [hash = "", seed = "", firstEvent] = table.split(/\s/, 3);
+    const session = new engine.Session(builtIn(file.replace(/\.bin$/, "")), BigInt(seed), {});
+    const client = session.lesson().clients[0]?.name;
+    const actions = [1, 2].map((n) => `set.${Number(firstEvent) + n}.${client}.metadata.max.age.ms=${300_000 + n}`);
+    session.openVersion1Link(table, hash, actions);
+    let progress = session.work(SLICE_MS);
+    while (!progress.ready) progress = session.work(SLICE_MS);
+    session.free();
+    return progress.unapplied.length > 0;
+  });
+  expect(renumbered).toEqual([]);
+});
