@@ -222,6 +222,12 @@ fn invalid_command_line(error: &clap::Error) -> Outcome {
     if let Some(name) = subcommand.filter(|name| commands::is_only_in_npm(&name.to_string())) {
         return Outcome::Wrong(format!("`{name}` is a command of the npm package: run `npx steplog {name} --help`"));
     }
+    if error.kind() == ErrorKind::UnknownArgument
+        && let (Some(name), Some(option)) = (arguments().first(), error.get(ContextKind::InvalidArg))
+        && options::is_only_in_npm(name, &option.to_string())
+    {
+        return Outcome::Wrong(format!("{option} is an option of the npm package: run `npx steplog {name} --help`"));
+    }
     let language = language::of_errors(&arguments());
     if language != Language::English
         && let Some(message) = language::parse_error(error)

@@ -52,6 +52,13 @@ fn name_of(arg: &Arg) -> &str {
     arg.get_long().unwrap_or(arg.get_id().as_str())
 }
 
+/// `option` is as typed, with its dashes.
+pub fn is_only_in_npm(command: &str, option: &str) -> bool {
+    option
+        .strip_prefix("--")
+        .is_some_and(|name| Entry::of(&TABLE["commands"][command], name).text("only") == Some("npm"))
+}
+
 /// Completes every argument that has no help of its own. In a command of the binary alone, those are the common ones.
 pub fn apply(parser: Command) -> Command {
     parser.mut_subcommands(|command| {
