@@ -22,7 +22,7 @@ fn run(name: &str) -> Session {
     session
 }
 
-/// Returns how many facts it has checked.
+/// Returns how many facts it has checked. Timing facts have no verdict.
 fn check_facts(name: &str) -> usize {
     let session = run(name);
     let checks = session.checks();
@@ -32,7 +32,9 @@ fn check_facts(name: &str) -> usize {
     let mut facts = Array::from(&get(&checks, "facts")).to_vec();
     facts.retain(|fact| !get(fact, "holds").is_undefined());
     for fact in &facts {
-        assert_eq!(get(fact, "holds"), true, "{name}: {fact:?}");
+        let [which, value, expected] = ["name", "value", "expected"]
+            .map(|key| JSON::stringify(&get(fact, key)).unwrap().as_string().unwrap_or_else(|| "missing".to_owned()));
+        assert!(get(fact, "holds") == true, "{name}: the fact {which} is {value}, but {expected} was recorded");
     }
     facts.len()
 }
