@@ -10,7 +10,10 @@ import { root } from "../../www/scripts/root.mjs";
 
 const ITEMS_MAX = 150;
 
-execFileSync("cargo", ["doc", "--no-deps", "--lib"], { cwd: root, stdio: ["ignore", "ignore", "inherit"] });
+execFileSync("cargo", ["doc", "--no-deps", "--lib", "--profile=quick"], {
+  cwd: root,
+  stdio: ["ignore", "ignore", "inherit"],
+});
 const read = (page: string) => readFileSync(join(targetDirectory, "doc/steplog", page), "utf8");
 const pages = [...read("all.html").matchAll(/<li><a href="([^"#]+\.html)">/g)].map(([, page = ""]) => page);
 const outsideWire = pages.filter((page) => !page.startsWith("wire/"));

@@ -118,10 +118,15 @@ const MAIN: Parts = {
 
 /** What CI runs after `npm test`. Most of it needs the published wasm, so lint yields to that build. */
 const REST: Parts = {
-  build: [published],
+  build: [native, published],
   lint: [
     check("rustfmt", "cargo fmt --all --check"),
-    check("clippy", "cargo clippy --workspace --all-targets -- -D warnings"),
+    check("clippy", "cargo clippy --profile quick --workspace --exclude xtask --all-targets -- -D warnings"),
+    // `cargo clippy` would check the dependencies that the site's build has just compiled.
+    withEnv(
+      { RUSTC_WORKSPACE_WRAPPER: "clippy-driver" },
+      check("clippy for xtask", "cargo rustc -p xtask --profile xtask --tests -- -D warnings", localSite),
+    ),
     check("prettier", "npx prettier --check ."),
     check("eslint", "npx eslint ."),
     // Not next to the first clippy: it would wait for Cargo's lock, and keep a core idle.
