@@ -34,6 +34,14 @@ const FILES = {
   "Hello.java": `class Hello { public static void main(String[] args) { System.out.println("hello"); } }`,
 };
 
+/** A number in a command's help, and arguments whose error has the same number. */
+const NUMBERS_IN_HELP: [builds: Build[], command: string, help: RegExp, args: string, error: string][] = [
+  [["npm"], "broker", /up to (\d+)/, "--brokers 0", "from 1 to N\n"],
+  [["npm", "native"], "lab", /Serve (\d+) brokers/, "--listen 19092 --advertise localhost:1,1", "needs N,"],
+  [["npm", "native"], "lab", /REPLICAS defaults to (\d+)/, "--listen 19092 --advertise localhost:1,1", "needs N,"],
+  [["npm"], "sweep", /implies --brokers (\d+)/, "--faults failover --topic t:1:99 -- node", "only N broker"],
+];
+
 function steplog(build: Build, ...args: string[]): Running {
   const directory = newDirectory();
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(directory, name), text);
@@ -78,6 +86,14 @@ for (const build of ["native", "npm"] as const) {
       const { status, stdout, stderr } = await running.ended;
       expect(`${stdout}${stderr}[${status}]`).toMatch(pattern(lines.join("\n")));
     });
+
+  test(`${build}: the numbers of brokers in the help are those that apply`, async () => {
+    for (const [, command, help, args, error] of NUMBERS_IN_HELP.filter(([builds]) => builds.includes(build))) {
+      const [, number] = help.exec((await steplog(build, command, "--help").ended).stdout) ?? [];
+      const { stderr } = await steplog(build, command, ...args.split(" ")).ended;
+      expect(stderr).toContain(error.replace("N", String(number)));
+    }
+  });
 
   test(`${build}: the commands are those of the table, and the others name the build that has them`, async () => {
     const { stdout } = await steplog(build, "--help").ended;

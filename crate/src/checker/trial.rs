@@ -112,7 +112,7 @@ impl Trial {
     pub fn ignores_handle(&self) -> bool {
         let program = self.lab.experiment().program_of(&self.exercise.client);
         program.is_some_and(|program| !program.kept.is_empty())
-            && !self.trace.owners().any(|owner| self.lab.programs().handles_records(owner))
+            && !self.trace.owners().any(|owner| self.lab.programs().calls_handle(owner))
     }
 
     pub fn instances(&self) -> impl Iterator<Item = Lifecycle<'_>> {

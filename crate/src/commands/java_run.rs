@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::output::escape_controls;
-use crate::experiment::java::{Compilation, compile, kind_of};
+use crate::experiment::java::{Compilation, compile};
 use crate::experiment::reader::{
     DEFAULT_SEED, NODES_MAX, PARTITIONS_MAX, ReadError, check_new_topic_name, normalize, with_pasted_hint,
 };
@@ -162,11 +162,10 @@ impl JavaRun {
     pub fn new(files: Vec<CompiledFile>, options: JavaOptions) -> Result<JavaRun, Message> {
         options.check()?;
         let (mut clients, mut programs) = (Vec::new(), Vec::new());
-        for CompiledFile { path, sources, compilation } in &files {
-            let Some(code) = &compilation.code else { continue };
+        for CompiledFile { path, sources, compilation } in files.iter().filter(|file| file.compilation.can_run) {
             let is_unique = files.iter().filter(|other| file_name(&other.path) == file_name(path)).count() == 1;
             let name = if is_unique { file_name(path) } else { path };
-            clients.push(Client { name: name.to_owned(), kind: kind_of(code), config: BTreeMap::new() });
+            clients.push(Client { name: name.to_owned(), kind: compilation.kind, config: BTreeMap::new() });
             programs
                 .push(JavaProgram { stop_at: options.until, ..JavaProgram::new(sources.clone()) }.into_program(name));
         }

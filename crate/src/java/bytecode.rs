@@ -15,19 +15,6 @@ pub(crate) struct Bytecode {
     pub(super) start: u32,
 }
 
-impl Bytecode {
-    /// Whether reachable code calls this native method of a [`super::Host`].
-    pub fn calls_host(&self, method: &str) -> bool {
-        self.host_methods.iter().any(|known| known == method)
-    }
-
-    /// Whether reachable code has `new` of this class, by its full name.
-    pub fn instantiates(&self, class: &str) -> bool {
-        let number = self.classes.iter().position(|known| known.name == class);
-        number.is_some_and(|number| self.functions.iter().any(|one| one.code.contains(&Op::New(number as u32))))
-    }
-}
-
 /// The classes and functions of the library that the machine itself uses.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[cfg_attr(test, derive(Default))]

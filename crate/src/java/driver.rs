@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::compiler::{self, Error};
+use super::compiler::{self, Error, Usage};
 use super::correction::{Correction, correct};
 use super::fragment::{Completed, Context, Listing};
 use super::syntax::tree::{Access, Position, Unit};
@@ -65,7 +65,13 @@ impl Library {
     }
 
     /// Only the first source is a program. Of the others only the classes count, whatever their packages.
-    /// `None` if it has neither a `main` nor statements of its own.
+    pub fn check(&self, sources: &[Source], customs: Customs<'_>) -> Result<Usage, Vec<CompileError>> {
+        let mut usage = Usage::default();
+        self.translate(sources, customs, &mut |units| compiler::check(units, sources).map(|found| usage = found))?;
+        Ok(usage)
+    }
+
+    /// As [`Library::check`], with the code. `None` if it has neither a `main` nor statements of its own.
     pub fn compile(&self, sources: &[Source], customs: Customs<'_>) -> Result<Option<Bytecode>, Vec<CompileError>> {
         let mut code = None;
         self.translate(sources, customs, &mut |units| compiler::compile(units, sources).map(|found| code = found))?;

@@ -2,7 +2,7 @@
 
 use crate::config::GROUP_KEYS;
 use crate::console::Check;
-use crate::experiment::java::{executable, kind_of};
+use crate::experiment::java::executable;
 use crate::experiment::{Acknowledgement, Client, ClientKind};
 use crate::java::{CompileError, Source};
 use crate::message::Message;
@@ -50,7 +50,7 @@ pub(super) fn java_kind(
         Message::verbatim(format!("{}:{line}", files[source].name)).with_detail(&message)
     };
     match executable(files, config, fixed) {
-        Ok(code) => Ok(kind_of(&code)),
+        Ok(code) => Ok(code.kind),
         Err(errors) => Err(Message::joined(errors.into_iter().map(locate).collect(), "\n")),
     }
 }

@@ -355,8 +355,14 @@ impl Programs {
         self.processes.owner_of(client)
     }
 
+    /// Whether its program is declared to process records, or a reader's edit of it does.
     pub(crate) fn handles_records(&self, client: usize) -> bool {
-        self.program(client).is_some_and(|program| program.handles_records(&self.experiment))
+        let declared = self.experiment.program_of(client_name(&self.experiment, client));
+        declared.is_some_and(|program| program.handles_records()) || self.calls_handle(client)
+    }
+
+    pub(crate) fn calls_handle(&self, client: usize) -> bool {
+        self.program(client).is_some_and(Program::calls_handle)
     }
 
     pub(crate) fn lifecycle(&self, client: usize) -> Lifecycle<'_> {

@@ -50,7 +50,10 @@ pub(super) trait Program: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
 
     fn outline<'a>(&self, experiment: &'a Experiment) -> Outline<'a>;
 
-    fn handles_records(&self, experiment: &Experiment) -> bool;
+    /// Whether it uses the `handle(record)` that Java is supplied with.
+    fn calls_handle(&self) -> bool {
+        false
+    }
 
     fn lifecycle(&self) -> Lifecycle<'_> {
         Lifecycle::default()

@@ -151,7 +151,7 @@ impl Session {
             let is_breakpoint = |lines: &Vec<Location>| stop.at.is_some_and(|at| lines.contains(&at));
             Some(stop.client) == client && query.breakpoints.as_ref().is_none_or(is_breakpoint)
         };
-        let (stops, from) = (&run.story().stops, query.event.unwrap_or(run.ordinal().saturating_sub(1)));
+        let (stops, from) = (&run.story().stops, query.event.unwrap_or(run.last_event()));
         let found = match query.is_backward {
             true => stops[..stops.partition_point(|stop| stop.event < from)].iter().rfind(is_wanted),
             false => stops[stops.partition_point(|stop| stop.event <= from)..].iter().find(is_wanted),

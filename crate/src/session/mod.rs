@@ -226,7 +226,7 @@ impl Session {
 
     pub fn position(&self) -> Result<Position, SessionError> {
         let run = self.run()?;
-        Ok(Position { us: run.at(), event: run.ordinal().saturating_sub(1), at_end: run.at_end() })
+        Ok(Position { us: run.at(), event: run.last_event(), at_end: run.at_end() })
     }
 
     /// Moves to just after the last event at or before `us`. Like every seek, it stops at what has been computed,

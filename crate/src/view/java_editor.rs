@@ -27,7 +27,7 @@ impl JavaCheck {
     pub fn of(sources: Vec<Source>) -> JavaCheck {
         let sources = needed(sources);
         match compile(&sources, &BTreeMap::new()) {
-            Ok(done) => JavaCheck { sources, errors: Vec::new(), can_run: done.code.is_some() },
+            Ok(done) => JavaCheck { sources, errors: Vec::new(), can_run: done.can_run },
             Err(errors) => JavaCheck { sources, errors, can_run: false },
         }
     }

@@ -209,7 +209,7 @@ pub(crate) fn sequence(run: &Run, steps: &[StepView], scope: Option<&Scope>, fro
     let marks = marks.filter(|index| scope.is_none_or(|scope| scope.has_mark(run, &story.mark_rows[*index])));
     SequenceView {
         us: run.at(),
-        event: run.ordinal().saturating_sub(1),
+        event: run.last_event(),
         frames: frames.filter_map(|id| Some(frame_view(run, id, story.frame(id)?))).collect(),
         marks: marks.map(|index| mark_view(run, index)).collect(),
     }

@@ -4,9 +4,9 @@
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::VecDeque;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
-use super::customs::{Runtime, customs};
+use super::customs::{HANDLER_CLASS, Runtime, customs};
 use crate::experiment::ClientKind;
 use crate::java::{Bytecode, CompileError, Completion, Library, Source};
 use crate::message::{Message, message};
@@ -28,13 +28,57 @@ type Compiled = Result<Arc<Compilation>, Vec<CompileError>>;
 thread_local! {
     static LIBRARY: OnceCell<Library> = const { OnceCell::new() };
     /// The newest first.
-    static CACHE: RefCell<VecDeque<(Vec<Source>, Config, Compiled)>> = const { RefCell::new(VecDeque::new()) };
+    static CACHE: RefCell<VecDeque<(Arc<Input>, Compiled)>> = const { RefCell::new(VecDeque::new()) };
 }
 
+/// Listings without errors. Their code is generated when it is first needed: most variants of a lesson never run.
+#[derive(Debug)]
 pub(crate) struct Compilation {
-    /// `None` if the first listing has neither a `main` nor statements.
-    pub code: Option<Arc<Bytecode>>,
+    /// The first listing has a `main` or statements.
+    pub can_run: bool,
+    /// What it is drawn as. A program without a producer or consumer counts as an admin client.
+    pub kind: ClientKind,
+    /// It uses the supplied `handle(record)`.
+    pub calls_handle: bool,
     pub(super) takes_config: bool,
+    input: Arc<Input>,
+    code: OnceLock<Result<Arc<Bytecode>, Vec<CompileError>>>,
+}
+
+#[derive(Debug)]
+struct Input {
+    files: Vec<Source>,
+    config: Config,
+}
+
+impl Compilation {
+    fn new(library: &Library, input: &Arc<Input>) -> Compiled {
+        let (Input { files, config }, takes_config) = (&**input, Cell::new(false));
+        let usage =
+            library.check(files, &|listing, all| customs(listing, all, config, &takes_config, Runtime::Interpreter))?;
+        let calls = |class: &str| usage.classes.iter().any(|called| called == class);
+        Ok(Arc::new(Compilation {
+            can_run: usage.has_main,
+            kind: CLIENT_CLASSES.into_iter().find(|(class, _)| calls(class)).map_or(ClientKind::Admin, |it| it.1),
+            calls_handle: calls(HANDLER_CLASS),
+            takes_config: takes_config.get(),
+            input: Arc::clone(input),
+            code: OnceLock::new(),
+        }))
+    }
+
+    pub fn code(&self) -> Result<Arc<Bytecode>, Vec<CompileError>> {
+        let Input { files, config } = &*self.input;
+        let generate = |library: &Library| {
+            library
+                .compile(files, &|listing, all| customs(listing, all, config, &Cell::default(), Runtime::Interpreter))
+        };
+        self.code.get_or_init(|| with_library(generate).map_err(at_start)??.map(Arc::new).ok_or_else(no_main)).clone()
+    }
+}
+
+fn no_main() -> Vec<CompileError> {
+    at_start(message!("file-java-no-main"))
 }
 
 fn with_library<T>(read: impl FnOnce(&Library) -> T) -> Result<T, Message> {
@@ -55,21 +99,16 @@ pub(super) fn at_start(message: Message) -> Vec<CompileError> {
 /// The first file is the program. The customary `props` have `config`.
 pub(crate) fn compile(files: &[Source], config: &Config) -> Compiled {
     let cached = CACHE.with_borrow(|cache| {
-        cache.iter().find(|(of, with, _)| of == files && with == config).map(|(.., compiled)| compiled.clone())
+        cache.iter().find(|(of, _)| of.files == files && of.config == *config).map(|(_, compiled)| compiled.clone())
     });
     if let Some(compiled) = cached {
         return compiled;
     }
-    let takes_config = Cell::new(false);
-    let code = with_library(|library| {
-        library.compile(files, &|listing, all| customs(listing, all, config, &takes_config, Runtime::Interpreter))
-    });
-    let compiled = code
-        .map_err(at_start)?
-        .map(|code| Arc::new(Compilation { code: code.map(Arc::new), takes_config: takes_config.get() }));
+    let input = Arc::new(Input { files: files.to_vec(), config: config.clone() });
+    let compiled = with_library(|library| Compilation::new(library, &input)).map_err(at_start)?;
     CACHE.with_borrow_mut(|cache| {
         cache.truncate(CACHED_MAX - 1);
-        cache.push_front((files.to_vec(), config.clone(), compiled.clone()));
+        cache.push_front((input, compiled.clone()));
     });
     compiled
 }
@@ -83,21 +122,13 @@ pub(crate) fn jvm_files(files: &[Source], config: &Config) -> Vec<Source> {
 }
 
 /// As [`compile`], for a program that is to run. Of `config`, only the `fixed` keys reach one without `props`.
-pub(crate) fn executable(
-    files: &[Source],
-    config: &Config,
-    fixed: &Config,
-) -> Result<Arc<Bytecode>, Vec<CompileError>> {
+pub(crate) fn executable(files: &[Source], config: &Config, fixed: &Config) -> Compiled {
     let compiled = compile(files, config)?;
     match config.keys().find(|key| !fixed.contains_key(*key)) {
         Some(key) if !compiled.takes_config => Err(at_start(message!("file-java-ignores-config", key))),
-        _ => compiled.code.clone().ok_or_else(|| at_start(message!("file-java-no-main"))),
+        _ if compiled.can_run => Ok(compiled),
+        _ => Err(no_main()),
     }
-}
-
-/// What a program is drawn as. One without a producer or consumer counts as an admin client.
-pub(crate) fn kind_of(code: &Bytecode) -> ClientKind {
-    CLIENT_CLASSES.into_iter().find(|(class, _)| code.instantiates(class)).map_or(ClientKind::Admin, |(_, kind)| kind)
 }
 
 /// What an editor offers at a UTF-16 offset of the first file.

@@ -32,8 +32,8 @@ const JVM_HANDLE: &str = r#"static void handle(ConsumerRecord<?, ?> record) {
     System.out.println(record.topic() + "-" + record.partition() + "@" + record.offset() + " " + record.value());
 }"#;
 
-/// The native method that the interpreter's `handle` calls.
-pub(crate) const HANDLE_METHOD: &str = "startHandling";
+/// The class that the interpreter's `handle` calls.
+pub(super) const HANDLER_CLASS: &str = "steplog.app.Handler";
 
 const DATABASE: &str = "static final steplog.app.Database db = new steplog.app.Database();";
 const JVM_DATABASE: &str = include_str!("Database.java");

@@ -6,8 +6,7 @@ mod customs;
 use self::compiler::at_start;
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use self::compiler::library_classes;
-pub(crate) use self::compiler::{Compilation, compile, completions, executable, jvm_files, kind_of};
-pub(crate) use self::customs::HANDLE_METHOD;
+pub(crate) use self::compiler::{Compilation, compile, completions, executable, jvm_files};
 use super::{Client, Experiment};
 use crate::java::{CompileError, Source};
 use crate::message::message;

@@ -99,8 +99,7 @@ impl<'a> Reader<'a> {
     ) -> Read<(When, FaultKind)> {
         let (kind, client) = (section.text("kind")?, section.text("client")?);
         check_exists(self.source, &Party::Client(client.value.to_owned()), client.byte, names)?;
-        let is_java =
-            programs.iter().any(|program| program.client == client.value && program.source().java().is_some());
+        let is_java = programs.iter().any(|program| program.client == client.value && program.creates_clients());
         if kind.value != Verb::Kill.name() || !is_java {
             return Err(self
                 .source

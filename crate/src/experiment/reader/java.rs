@@ -2,7 +2,7 @@
 
 use super::section::Section;
 use super::source::{At, Source};
-use crate::experiment::java::{HANDLE_METHOD, executable, kind_of};
+use crate::experiment::java::executable;
 use crate::experiment::{Client, ClientKind};
 use crate::java::{self, CompileError};
 use crate::message::message;
@@ -79,11 +79,11 @@ pub(super) fn read<'a>(
     let records = |name: &str| (name.to_owned(), QueryKind::Records);
     let mut kept: Vec<_> = handle_as.iter().map(|name| records(name.value)).collect();
     match executable(&files, &client.config, &fixed) {
-        Ok(code) if !can_be_drawn_as(kind_of(&code), client.kind) => {
-            let message = message!("file-java-kind", kind = client.kind.name(), found = kind_of(&code).name());
+        Ok(code) if !can_be_drawn_as(code.kind, client.kind) => {
+            let message = message!("file-java-kind", kind = client.kind.name(), found = code.kind.name());
             source.report_at(section.byte_of("kind"), message);
         }
-        Ok(code) if kept.is_empty() && code.calls_host(HANDLE_METHOD) => kept.push(records(HANDLED)),
+        Ok(code) if kept.is_empty() && code.calls_handle => kept.push(records(HANDLED)),
         Ok(_) => {}
         Err(errors) => {
             for CompileError { source: index, line, column, message, .. } in errors {

@@ -17,7 +17,6 @@ use crate::node::{
 };
 use crate::ordered::BTreeMap;
 use crate::runner::ProcessedRecord;
-use crate::script::program::Program;
 use crate::sim::{Event, EventKind, WriteId};
 use crate::wire::ErrorCode;
 
@@ -123,12 +122,6 @@ pub(crate) struct Processed {
 /// `acks` as `0`, `1` or `all`.
 pub(crate) fn acks(config: &BTreeMap<String, String>) -> &str {
     config.get("acks").map(|acks| acks.trim()).filter(|acks| matches!(*acks, "0" | "1")).unwrap_or("all")
-}
-
-/// Whether a client's program processes records.
-pub(crate) fn handles_records(lab: &Lab, client: usize) -> bool {
-    let program = lab.experiment().clients.get(client).and_then(|client| lab.experiment().program_of(&client.name));
-    program.is_some_and(Program::handles_records) || lab.programs().handles_records(client)
 }
 
 impl Received {
@@ -381,7 +374,7 @@ impl History {
             }
             let mut candidates = std::mem::take(unprocessed);
             candidates.extend(self.clients[index].records.take_older_received());
-            if handles_records(lab, index) {
+            if lab.programs().handles_records(index) {
                 let group = lab.config_of(client).remove("group.id");
                 candidates.retain(|record| !self.is_processed(index, group.as_deref(), record));
                 candidates.drain(..candidates.len().saturating_sub(UNPROCESSED_MAX));

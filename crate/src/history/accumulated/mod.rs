@@ -12,7 +12,7 @@ mod sends;
 mod shares;
 mod terminals;
 
-pub(crate) use clients::{ClientHistory, Missed, OlderRecords, Processed, Received, acks, handles_records};
+pub(crate) use clients::{ClientHistory, Missed, OlderRecords, Processed, Received, acks};
 pub(crate) use partitions::{Leadership, PartitionHistory, ReplicaHistory, TAIL_OFFSETS};
 pub(crate) use rejection::Rejection;
 pub(crate) use sends::{Append, Send, SendState, Sender};

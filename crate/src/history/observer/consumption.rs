@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::Observer;
 use crate::experiment::ClientKind;
-use crate::history::accumulated::{Missed, Processed, Received, handles_records};
+use crate::history::accumulated::{Missed, Processed, Received};
 use crate::history::state::GroupView;
 use crate::history::status::Status;
 use crate::node::TopicPartition;
@@ -101,7 +101,8 @@ impl<'a> Observer<'a> {
     /// In the order of processing, with skipped records where they would have been. `None` without `handle`.
     /// Records that are only counted are left out.
     pub fn consumed(&self, client: usize) -> Option<Vec<Consumed<'a>>> {
-        let history = self.history.clients.get(client).filter(|_| handles_records(self.snapshot.lab, client))?;
+        let history =
+            self.history.clients.get(client).filter(|_| self.snapshot.lab.programs().handles_records(client))?;
         let (records, group_id) = (&history.records, self.config(client).remove("group.id"));
         let processed =
             records.processed.iter().map(|processed| (processed.record.run, Consumed::Processed(processed)));

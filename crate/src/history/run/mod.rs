@@ -255,6 +255,11 @@ impl Run {
         self.recording.position().ordinal
     }
 
+    /// The ordinal of the event that has just happened.
+    pub fn last_event(&self) -> u64 {
+        self.ordinal().saturating_sub(1)
+    }
+
     pub fn at_end(&self) -> bool {
         self.has_ended() && self.ordinal() >= self.story().next_ordinal()
     }

@@ -18,7 +18,7 @@ mod symbols;
 mod translate;
 mod typing;
 
-use self::emitter::Emitter;
+use self::emitter::{Body, Emitter};
 use self::symbols::{ClassId, Symbols};
 use self::translate::{Findings, Translator};
 use self::typing::{CLASS_STEPS, Inference, Variables};
@@ -28,19 +28,37 @@ use super::completion::Completion;
 use super::syntax::tree::{ClassDeclaration, Name, Position, Unit};
 use crate::message::{Message, message};
 
+/// What the code of a valid program refers to.
+#[derive(Debug, Default)]
+pub(crate) struct Usage {
+    pub has_main: bool,
+    /// The full names of the library's classes whose constructors or static methods it calls.
+    pub classes: Vec<String>,
+}
+
+/// Finds a program's errors. It is much faster than [`compile`], because it compiles no function of the library.
+pub(super) fn check(units: &[&Unit], files: &[Source]) -> Result<Usage, Vec<Error>> {
+    let no_members = ClassDeclaration::default();
+    let mut compiler = Compiler::new(units, files, &no_members)?;
+    let skipped = compiler.compile_reachable(Scope::Program);
+    compiler.report()?;
+    let symbols = &compiler.symbols;
+    let class_of = |body| {
+        let Body::Method(id) = body else { return None };
+        let method = symbols.method(id);
+        (method.is_static() || method.declaration.result.is_none()).then(|| symbols.class(method.owner).name.clone())
+    };
+    Ok(Usage { has_main: symbols.main_method().is_some(), classes: skipped.into_iter().filter_map(class_of).collect() })
+}
+
 /// The last of `units` are those of `files`. The first file's `main` starts the program, if it has one.
 pub(super) fn compile(units: &[&Unit], files: &[Source]) -> Result<Option<Bytecode>, Vec<Error>> {
     let no_members = ClassDeclaration::default();
     let mut compiler = Compiler::new(units, files, &no_members)?;
     let (known, start) = translate::entry_points(&mut compiler.translator()).map_err(|error| vec![error])?;
-    compiler.compile_reachable();
-    let Compiler { symbols, variables, emitter, findings: Findings { mut errors, .. }, .. } = compiler;
-    errors.extend(variables.capture_errors());
-    // A function with an error has not been read to its end, so it may yet assign a field.
-    if errors.is_empty() {
-        errors.extend(variables.check_final_fields(&symbols).err());
-    }
-    if errors.is_empty() { Ok(start.map(|start| emitter.finish(&symbols, known, start))) } else { Err(errors) }
+    compiler.compile_reachable(Scope::WithLibrary);
+    compiler.report()?;
+    Ok(start.map(|start| compiler.emitter.finish(&compiler.symbols, known, start)))
 }
 
 /// What can stand where the code calls [`super::completion::CURSOR`].
@@ -48,7 +66,7 @@ pub(super) fn complete(units: &[&Unit], files: &[Source]) -> Result<Vec<Completi
     let no_members = ClassDeclaration::default();
     let mut compiler = Compiler::new(units, files, &no_members)?;
     compiler.findings.completions = Some(Vec::new());
-    compiler.compile_reachable();
+    compiler.compile_reachable(Scope::Program);
     Ok(compiler.findings.completions.unwrap_or_default())
 }
 
@@ -71,6 +89,13 @@ impl Error {
     fn missing_in_library(name: &str) -> Error {
         Error::new(0, Position::default(), message!("java-unknown-class", name))
     }
+}
+
+/// Whose functions are compiled.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Scope {
+    Program,
+    WithLibrary,
 }
 
 struct Compiler<'a> {
@@ -100,13 +125,29 @@ impl<'a> Compiler<'a> {
         Translator::new(symbols, inference, variables, emitter, findings)
     }
 
-    fn compile_reachable(&mut self) {
+    fn report(&mut self) -> Result<(), Vec<Error>> {
+        let mut errors = std::mem::take(&mut self.findings.errors);
+        errors.extend(self.variables.capture_errors());
+        // A function with an error has not been read to its end, so it may yet assign a field.
+        if errors.is_empty() {
+            errors.extend(self.variables.check_final_fields(&self.symbols).err());
+        }
+        if errors.is_empty() { Ok(()) } else { Err(errors) }
+    }
+
+    /// Returns the functions that it has reached outside the scope.
+    fn compile_reachable(&mut self, scope: Scope) -> Vec<Body> {
+        let mut skipped = Vec::new();
         while self.findings.completions.as_ref().is_none_or(Vec::is_empty) {
             while let Some(class) = self.findings.unchecked.pop() {
                 self.findings.errors.extend(typing::check_class(&self.symbols, class));
                 translate::include_class(&mut self.translator(), class);
             }
-            let Some((body, number)) = self.emitter.next_pending(&self.symbols) else { return };
+            let Some((body, number)) = self.emitter.next_pending(&self.symbols) else { break };
+            if scope == Scope::Program && self.symbols.is_library_class(body.class(&self.symbols)) {
+                skipped.push(body);
+                continue;
+            }
             match translate::function(&mut self.translator(), body) {
                 Ok(function) => self.emitter.define(number, function),
                 // Finding a suggestion takes long.
@@ -117,10 +158,12 @@ impl<'a> Compiler<'a> {
                     } else {
                         (unit, at)
                     };
-                    return self.findings.errors.push(Error::new(unit, at, message!("java-too-complex")));
+                    self.findings.errors.push(Error::new(unit, at, message!("java-too-complex")));
+                    break;
                 }
             }
         }
+        skipped
     }
 }
 

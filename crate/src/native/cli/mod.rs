@@ -183,7 +183,7 @@ pub fn main() -> ExitCode {
         let advice = "-daemon is not supported. Use a service manager, or `nohup steplog server-start FILE &`.";
         return Outcome::Wrong(advice.to_owned()).exit();
     }
-    let matches = options::apply(commands::describe(Cli::command())).try_get_matches_from(&args);
+    let matches = options::apply(commands::describe(Cli::command()), &args).try_get_matches_from(&args);
     let command = match matches.and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => cli.command,
         Err(error) => return invalid_command_line(&error).exit(),

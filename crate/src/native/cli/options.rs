@@ -2,6 +2,7 @@
 //!
 //! The fields of a shared command's `Arguments` only give each option a type.
 
+use std::ffi::OsString;
 use std::sync::LazyLock;
 
 use clap::{Arg, Command};
@@ -60,8 +61,12 @@ pub fn is_only_in_npm(command: &str, option: &str) -> bool {
 }
 
 /// Completes every argument that has no help of its own. In a command of the binary alone, those are the common ones.
-pub fn apply(parser: Command) -> Command {
+/// A command that `args` do not name is left as it is.
+pub fn apply(parser: Command, args: &[OsString]) -> Command {
     parser.mut_subcommands(|command| {
+        if !command.get_all_aliases().chain([command.get_name()]).any(|name| args.iter().any(|arg| arg == name)) {
+            return command;
+        }
         let bare = command.clone();
         let command = command.args_override_self(!table_of(&bare).is_null());
         command.mut_args(|arg| if arg.get_help().is_none() { complete(arg, &bare) } else { arg })
@@ -127,6 +132,7 @@ mod tests {
             compared.push(command.get_name());
         }
         assert_eq!(compared, ["broker", "explain", "grade", "lab", "list", "new", "run", "server-start"]);
-        apply(parser).debug_assert();
+        let names: Vec<_> = parser.get_subcommands().map(|command| command.get_name().into()).collect();
+        apply(parser, &names).debug_assert();
     }
 }

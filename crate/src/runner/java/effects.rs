@@ -3,7 +3,6 @@
 
 use super::data::{Arguments, ToData};
 use super::operation::Operation;
-use crate::experiment::java::HANDLE_METHOD;
 use crate::java::Data;
 use crate::node::{ConsumerRecord, Duration, TopicPartition};
 use crate::runner::context::Context;
@@ -24,7 +23,7 @@ impl Effects<'_, '_> {
     /// `None` if the method is another one, or the arguments do not fit it.
     pub fn call(&mut self, method: &str, arguments: &mut Arguments) -> Option<Data> {
         match method {
-            HANDLE_METHOD => return self.start_handling(arguments),
+            "startHandling" => return self.start_handling(arguments),
             "readRows" => return Some(self.cx.database().visible_rows(&arguments.take::<String>()?).to_data()),
             "writeRow" => {
                 let (table, key, value): (String, String, _) =

@@ -20,7 +20,7 @@ use super::context::Context;
 use super::program::{Ending, Inspection, Lifecycle, Outline, Position, Program};
 use super::recorder::ProgramNote;
 use crate::experiment::Experiment;
-use crate::experiment::java::{HANDLE_METHOD, executable};
+use crate::experiment::java::executable;
 use crate::java::{Bytecode, Clock, Exit, Host, Location, Machine, Stream};
 use crate::message::{Message, message};
 use crate::node::{CallId, Duration, Instant, Reply, Rng, earliest};
@@ -50,6 +50,7 @@ pub(super) struct Java {
     setup: JavaSetup,
     source: Arc<JavaProgram>,
     code: Result<Arc<Bytecode>, Message>,
+    calls_handle: bool,
     /// The reader has added it. It is no part of the experiment's result.
     is_added: bool,
     state: State,
@@ -87,11 +88,14 @@ impl Java {
         setup: JavaSetup,
         is_added: bool,
     ) -> Java {
-        let code = executable(&source.files, config, &source.fixed);
+        let compiled = executable(&source.files, config, &source.fixed);
+        let calls_handle = compiled.as_ref().is_ok_and(|compiled| compiled.calls_handle);
+        let code = compiled.and_then(|compiled| compiled.code());
         Java {
             setup,
             source: Arc::new(source.clone()),
             code: code.map_err(|errors| Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n")),
+            calls_handle,
             is_added,
             state: State::New,
             errors: Vec::new(),
@@ -271,9 +275,8 @@ impl Program for Java {
         Outline { processing_time: times.max().unwrap_or_default(), ..Outline::default() }
     }
 
-    /// Whether it uses the supplied `handle(record)`.
-    fn handles_records(&self, _: &Experiment) -> bool {
-        self.code.as_ref().is_ok_and(|code| code.calls_host(HANDLE_METHOD))
+    fn calls_handle(&self) -> bool {
+        self.calls_handle
     }
 
     fn lifecycle(&self) -> Lifecycle<'_> {

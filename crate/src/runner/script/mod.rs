@@ -192,10 +192,6 @@ impl Program for Script {
         Outline { topics: topics.collect(), processing_time: source.processing_time(), stream: self.stream(source) }
     }
 
-    fn handles_records(&self, experiment: &Experiment) -> bool {
-        self.source(experiment).handles_records()
-    }
-
     fn boxed(&self) -> Box<dyn Program> {
         Box::new(self.clone())
     }

@@ -103,7 +103,7 @@ pub(super) fn shots(
     run.seek_event(step.event)?;
     let last_decisions = waits::committed_decisions(run);
     run.seek_event(previous.map_or(0, |previous| previous.event))?;
-    let (first, first_us) = (run.ordinal().saturating_sub(1), run.at());
+    let (first, first_us) = (run.last_event(), run.at());
     let topics = if step.topics.is_empty() { &presentation.topics } else { &step.topics };
     let events = StepEvents { run, story: run.story(), presentation, topics, ordinals: first + 1..step.event + 1 };
     let arrivals = messages::arrivals(&events);

@@ -28,6 +28,15 @@ pub enum Body {
     Factory(ClassId),
 }
 
+impl Body {
+    pub fn class(self, symbols: &Symbols<'_>) -> ClassId {
+        match self {
+            Body::Method(id) => symbols.method(id).owner,
+            Body::Initializers { class, .. } | Body::Factory(class) => class,
+        }
+    }
+}
+
 /// A file of the program.
 pub struct File {
     source: usize,
