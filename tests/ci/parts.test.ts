@@ -16,14 +16,14 @@ function commandsOf(...names: string[]): string[][] {
   return [...new Set(onOneSite(checks).flatMap(withNeeds))].map(({ command }) => command);
 }
 
-test("CI runs each test file once, except for the one that needs Apache Kafka", () => {
+test("CI runs each test file once, except for those of a release", () => {
   const args = ["ls-files", "--cached", "--others", "--exclude-standard", "*.test.*", "*.spec.*"];
   const files = execFileSync("git", args, { cwd: root, encoding: "utf8" }).trim().split("\n");
   const named = [...commandsOf("main"), ...commandsOf("rest")].flat();
   const runs = (file: string): number => named.filter((word) => word === file).length + Number(LISTED.test(file));
   assert.deepEqual(
     files.filter((file) => !PROJECTS.test(file) && runs(file) !== 1),
-    ["tests/exercises/jvm.test.ts"],
+    ["tests/exercises/jvm.test.ts", "tests/exercises/mutants.test.ts"],
   );
 });
 

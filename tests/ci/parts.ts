@@ -141,6 +141,7 @@ const REST: Parts = {
   real: [...quick.real, nodeTests("cleanup after signals", "tests/support/signals.test.mjs")].map(waiting),
   package: [packageTests("npm package", "--rest", published)],
   wasm: [nodeTests("wasm under Node", filesIn("tests/wasm"), published, native)],
+  exercises: [nodeTests("the solutions under all faults", "tests/exercises/production.test.ts", published)],
   book: [nodeTests("the book", filesIn("tests/book"), published)],
   codecs: [using(install.referenceCodecs, nodeTests("reference codecs", filesIn("tests/codecs"), native, published))],
   page: [nodeTests("the page's logic", filesIn("tests/page"), published)],
@@ -177,6 +178,7 @@ const RELEASE: Parts = {
       ),
     ),
   ],
+  mutants: [nodeTests("mutants of the solutions", "tests/exercises/mutants.test.ts", published)],
   "exercises-on-kafka": [
     using(install.java, {
       ...nodeTests("the exercises on Apache Kafka", "tests/exercises/jvm.test.ts", published),

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 
-import { type Failure, Session, type Verdict } from "../../www/pkg/steplog.js";
-import { type Exercise, type ExpectedFailure, exercises, openProgram } from "./exercises.ts";
+import { type Failure } from "../../www/pkg/steplog.js";
+import { type Exercise, type ExpectedFailure, check, exercises, openProgram } from "./exercises.ts";
 
 const STARTERS: Record<string, ExpectedFailure> = {
   "send-before-exit": { problem: /order-\d never reached the topic/, faults: [] },
@@ -27,20 +27,15 @@ const CAUSES: Record<string, RegExp> = {
   outage: /^The broker crashed/,
   hang: /^`handle` did not return/,
   failover: /^The leader crashed/,
-  rebalance: /the group rebalanced/,
+  rebalance: /^A second instance/,
+  shutdown: /was told to shut down/,
+  slow: /^The response was delayed/,
+  throw: /^An injected exception/,
+  pause: /^The process stalled/,
 };
 
 const faultsOf = ({ causes }: Failure): string[] =>
   causes.flatMap(({ en }) => Object.keys(CAUSES).filter((fault) => CAUSES[fault]?.test(en)));
-
-function check({ bytes }: Exercise, text: string): Verdict {
-  const session = new Session(bytes, undefined, {});
-  const checker = session.checker(text);
-  const { verdict } = checker.work(Infinity);
-  checker.free();
-  session.free();
-  return verdict ?? assert.fail("there is no verdict");
-}
 
 function assertReplays(exercise: Exercise, text: string, { actions, us }: Failure): void {
   const session = openProgram(exercise, text, actions);
@@ -50,7 +45,8 @@ function assertReplays(exercise: Exercise, text: string, { actions, us }: Failur
   session.work(Infinity);
   session.seek(us);
   assert.equal(session.position().us, us);
-  assert.equal(session.linkActions().length, session.programActions(exercise.program, text).length + actions.length);
+  // The first action selects the data set.
+  assert.deepEqual(session.linkActions(), [...session.programActions(exercise.program, text), ...actions.slice(1)]);
   session.free();
 }
 
@@ -89,6 +85,39 @@ describe("a verdict", () => {
     const readsAllTopics = (exercise: Exercise): string => solutionOf(exercise).replace(/consumer.subscribe.*/, "");
     const [cause] = failureOf("pass-the-poison", readsAllTopics).causes;
     assert.match(cause?.en ?? "", /line 9 passed #\?! to the producer at least \d+ times/);
+  });
+
+  const historyOf = ({ history }: Failure): string[] => history.map(({ en }) => en);
+
+  test("has the history of the lost record", () => {
+    assert.deepEqual(historyOf(failureOf("lose-no-order", ({ starter }) => starter)), [
+      "line 2: polled order-2",
+      "line 3: committed offset 2 of orders-0, past order-2",
+      "the process was killed",
+      "a new process started",
+      "the consumer resumed at offset 2 of orders-0, past order-2",
+    ]);
+  });
+
+  test("shows a commit that moves the offset back", () => {
+    const failure = failureOf(
+      "lose-no-order",
+      () => `for (int n = 0; n < 6; ) for (var r : consumer.poll(Duration.ZERO)) { handle(r); n++; }
+      consumer.commitSync();
+      consumer.commitSync(Map.of(new TopicPartition("orders", 1), new OffsetAndMetadata(1)));`,
+    );
+    assert.match(
+      historyOf(failure).join("\n"),
+      /line 2: committed .* past .*\nline 3: committed offset 1 of orders-1, back/,
+    );
+  });
+
+  test("shows an exception of main, while a pool keeps the process alive", () => {
+    const { exception, causes } = failureOf("slow-work", (it) =>
+      solutionOf(it).replace("work.get();", "work = null; $&").replace("worker.shutdown();", ""),
+    );
+    assert.match(exception?.en ?? "", /^Exception in thread "main" java.lang.NullPointerException.*Billing.java:15/s);
+    assert.match(causes.at(-1)?.en ?? "", /has not exited/);
   });
 
   test("mentions no response with acks=0", () => {

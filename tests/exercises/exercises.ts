@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 
-import { type ExerciseView, Session, compile, setJavaLibrary } from "../../www/pkg/steplog.js";
+import { type ExerciseView, Session, type Verdict, compile, setJavaLibrary } from "../../www/pkg/steplog.js";
 import { readJavaLibrary } from "../../www/scripts/java-library.ts";
 import { root } from "../../www/scripts/root.mjs";
 import { loadEngine } from "../../www/src/engine/node.ts";
@@ -70,4 +70,13 @@ export function openProgram({ bytes, program }: Exercise, text: string, actions:
   session.work(Infinity);
   session.openLink([...session.programActions(program, text), ...actions]);
   return session;
+}
+
+export function check({ bytes }: { bytes: Uint8Array }, text: string): Verdict {
+  const session = new Session(bytes, undefined, {});
+  const checker = session.checker(text);
+  const { verdict } = checker.work(Infinity);
+  checker.free();
+  session.free();
+  return verdict ?? assert.fail("there is no verdict");
 }

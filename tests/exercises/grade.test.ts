@@ -1,7 +1,7 @@
 // The exit codes and the JSON of `steplog grade`, in the npm command and in the native one.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, test } from "node:test";
 
@@ -21,6 +21,25 @@ const RIGHT = join(import.meta.dirname, "outbox/relay-thread.java");
 const WRONG = join(import.meta.dirname, "outbox/no-transaction.java");
 const directory = temporaryDirectory("grade");
 writeFileSync(join(directory, "Broken.java"), 'int number = "one";\n');
+const sample = (name: string): Buffer => readFileSync(join(import.meta.dirname, name));
+for (const folder of ["ann", "empty"]) mkdirSync(join(directory, "class", folder), { recursive: true });
+// 作业 in GBK.
+const gbk = Buffer.from('if ("\xd7\xf7\xd2\xb5".charAt(1) != 0x4e1a) return;\n', "latin1");
+writeFileSync(join(directory, "class/ann/A.java"), Buffer.concat([gbk, sample("send-before-exit/futures.java")]));
+for (const name of ["bob.java", "._bob.java", "notes.txt"])
+  writeFileSync(join(directory, "class", name), sample("send-before-exit/close-only.java"));
+
+test("a complete file for an IDE gets the verdict of its fragment, at its own lines", () => {
+  const grade = (name: string, text: string): string => {
+    writeFileSync(join(directory, "Whole.java"), text);
+    return spawnSync(steplog, ["grade", name, "Whole.java"], { cwd: directory, encoding: "utf8" }).stdout;
+  };
+  const whole = (...args: string[]): string => execFileSync(steplog, ["java", ...args], { encoding: "utf8" });
+  const fragment = join(import.meta.dirname, "lose-no-order/async-before-work.java");
+  assert.match(grade("lose-no-order", whole(fragment)), /The process crashed.*Whole.java:\d+: handle\(record\);\n$/s);
+  assert.match(grade("keep-the-order", whole("keep-the-order", "Shop").replace('"false"', '"true"')), /^Passed/);
+  assert.match(grade("survive-a-failover", whole("survive-a-failover", "Shop").replace('"1"', '"all"')), /^Passed/);
+});
 
 for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [steplog] }))
   describe(`the ${name} command`, () => {
@@ -38,7 +57,14 @@ for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [s
     test("exits with 0 for a pass, and counts the runs of each kind", () => {
       const { exercise, passed, failure, runs: { total, ...kinds } = {} } = gradeAsJson(RIGHT, 0);
       assert.deepEqual({ exercise, passed, failure }, { exercise: "outbox", passed: true, failure: null });
-      assert.deepEqual(Object.keys(kinds).sort(), ["crash", "lost-response", "pairs", "reject", "without-faults"]);
+      assert.deepEqual(Object.keys(kinds).sort(), [
+        "crash",
+        "lost-response",
+        "pairs",
+        "reject",
+        "throw",
+        "without-faults",
+      ]);
       const sum = Object.values(kinds).reduce((a, b) => a + b);
       assert.equal(total, sum);
     });
@@ -58,7 +84,7 @@ for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [s
       writeFileSync(join(directory, "reject.toml"), source.replace(/^faults = .*/m, 'faults = ["reject"]'));
       writeFileSync(join(directory, "empty.toml"), source.replace(/^await send.*\n/gm, ""));
       writeFileSync(join(directory, "Starter.java"), grade("lose-no-order", "--starter").stdout);
-      assert.match(grade("reject.toml", "Starter.java").stdout, /^Passed 1 run.* has no step for `reject`\.$/m);
+      assert.match(grade("reject.toml", "Starter.java").stdout, /^Passed 2 runs.* has no step for `reject`\.$/m);
       assert.match(grade("empty.toml", "Starter.java").stdout, /^Failed in run 1\.\nThe program does nothing/);
     });
 
@@ -75,11 +101,37 @@ for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [s
         ["no-such-exercise", RIGHT],
         ["hello", RIGHT],
         [RIGHT, "outbox"],
+        ["outbox", "class/empty"],
       ]) {
         const { status, stdout, stderr } = grade(...args);
         assert.deepEqual({ args, status, stdout }, { args, status: 2, stdout: "" });
         assert.notEqual(stderr, "");
       }
+    });
+
+    test("gives a row for each file below a folder, in any of the encodings", () => {
+      const { status, stdout, stderr } = grade("send-before-exit", "class", "Broken.java");
+      assert.equal(status, 1);
+      assert.match(
+        stdout,
+        /ann.A.java +passed\n.*bob.java +failed +order-1 .*\n.*Broken.java +error +Broken.java:1:.*\n\n1 of 3 passed/,
+      );
+      assert.match(stderr, /A.java is not valid UTF-8, and was read as GBK/);
+      const { passed, files } = JSON.parse(grade("send-before-exit", "class", "Absent.java", "--json").stdout);
+      const rows = files.map(({ file, passed, error }: Report & { file: string }) => [
+        file,
+        passed,
+        error !== undefined,
+      ]);
+      assert.deepEqual(
+        [passed, ...rows],
+        [
+          false,
+          [join("class/ann/A.java"), true, false],
+          [join("class/bob.java"), false, false],
+          ["Absent.java", false, true],
+        ],
+      );
     });
 
     test("what --starter prints fails, and what --solution prints passes", () => {

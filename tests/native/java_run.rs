@@ -196,11 +196,11 @@ fn a_compile_error_is_shown_above_its_line_however_the_file_was_saved() {
 #[test]
 fn invalid_files_and_options_exit_with_2() {
     let files = Files::new();
-    let (no_main, gbk) = (files.write("A.java", "class A {}"), files.write("B.java", b"\n// \xc2\xcc"));
+    let (no_main, binary) = (files.write("A.java", "class A {}"), files.write("B.java", b"\n// \xff"));
     let large = files.write("C.java", " ".repeat(5 << 20));
     let cases: &[(&[&str], &str)] = &[
         (&[&no_main], "there is no `public static void main"),
-        (&[&gbk], "line 2 is not valid UTF-8"),
+        (&[&binary], "line 2 is not valid UTF-8"),
         (&[&large], "a Java file can have at most 4 MiB"),
         (&["Absent.java"], "cannot read Absent.java"),
         (&[PRODUCER, PRODUCER], "is given twice"),

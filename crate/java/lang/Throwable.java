@@ -55,8 +55,9 @@ public class Throwable implements Serializable {
         return trace;
     }
     public void printStackTrace() { printStackTrace(System.err); }
-    public void printStackTrace(PrintStream out) {
-        out.print(describeTrace(this, "", "", new StackTraceElement[0], new ArrayList<Throwable>()));
+    public void printStackTrace(PrintStream out) { out.print(describeTrace(this)); }
+    static String describeTrace(Throwable thrown) {
+        return describeTrace(thrown, "", "", new StackTraceElement[0], new ArrayList<Throwable>());
     }
     private static String describeTrace(
         Throwable thrown, String indent, String caption, StackTraceElement[] outer, List<Throwable> seen) {

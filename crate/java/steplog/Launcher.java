@@ -36,7 +36,14 @@ public final class Launcher {
         if (!thread.daemon) userThreads--;
         Threads.signal();
     }
+    /** Tells an exercise's checker, because the process may keep running. */
+    private static native void uncaught(String thread, String stackTrace);
     private static void report(Thread thread, Throwable thrown) {
+        try {
+            uncaught(thread.getName(), Throwable.describeTrace(thrown));
+        } catch (Throwable ofToString) {
+            uncaught(thread.getName(), thrown.getClass().getName());
+        }
         Thread.UncaughtExceptionHandler handler = thread.handler != null ? thread.handler : Thread.defaultHandler;
         try {
             if (handler != null) { handler.uncaughtException(thread, thrown); return; }

@@ -4,13 +4,10 @@
 
 use std::sync::Arc;
 
-use super::trace::{Step, StepKind};
+use super::step::{Step, StepKind};
 use crate::experiment::exercise::ExerciseFault;
 use crate::experiment::fault_points::spread;
 use crate::node::{Duration, Instant};
-
-/// Of one kind of fault. With more steps, they are spread evenly.
-const POINTS_MAX: usize = 100;
 
 /// How long before its step a fault may act. Each action has a microsecond of its own.
 pub(super) const LEAD: Duration = Duration::from_us(10);
@@ -18,7 +15,7 @@ pub(super) const LEAD: Duration = Duration::from_us(10);
 #[derive(Debug, Clone)]
 pub(super) struct Point {
     pub fault: ExerciseFault,
-    /// The instant of `step`. For a hang, that of its call.
+    /// The instant of `step`. For a hang or an exception, that of its call.
     pub at: Instant,
     /// The program's client.
     pub owner: usize,
@@ -37,13 +34,15 @@ impl Point {
     }
 }
 
-/// In the order of their steps.
-pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<Point> {
+/// In the order of their steps. Of more than `limit`, it takes an even sample.
+pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) -> Vec<Point> {
     let applies = |step: &Step| match (fault, &step.kind) {
         // A broker accepts any sequence number from a new producer, so not even idempotence survives the first one failing.
         (ExerciseFault::RetriableError, StepKind::Produce { is_first: true, .. }) => false,
+        (ExerciseFault::Slow, StepKind::Produce { has_response: false, .. }) => false,
         (_, kind) if let Some(api) = kind.api() => fault.apis().contains(&api),
-        (ExerciseFault::Crash, _) => true,
+        (ExerciseFault::Crash | ExerciseFault::Shutdown | ExerciseFault::Pause, _) => true,
+        (ExerciseFault::Throw, kind) => *kind != StepKind::Send,
         (ExerciseFault::Hang | ExerciseFault::Rebalance, StepKind::Handle { .. }) => true,
         (ExerciseFault::Rebalance, StepKind::CommitDatabase) => true,
         _ => false,
@@ -53,7 +52,7 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<Point> {
         Point { fault, at, owner, step, previous, run: Arc::clone(steps) }
     };
     let at = |step: &Step| match step.kind {
-        StepKind::Handle { called_at } if fault == ExerciseFault::Hang => called_at,
+        StepKind::Handle { called_at } if matches!(fault, ExerciseFault::Hang | ExerciseFault::Throw) => called_at,
         _ => step.at,
     };
     let mut points: Vec<_> =
@@ -64,6 +63,6 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<Point> {
     if fault == ExerciseFault::Crash || fault.is_once_in_a_run() {
         points.dedup_by_key(|point| (point.at, point.owner));
     }
-    let kept = spread(points.len(), POINTS_MAX);
+    let kept = spread(points.len(), limit);
     points.into_iter().enumerate().filter(|(index, _)| kept.contains(index)).map(|(_, point)| point).collect()
 }

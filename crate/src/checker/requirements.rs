@@ -1,6 +1,8 @@
 //! Evaluates an exercise's requirements on the cluster, the database and the program's trace.
 
-use super::trace::{Call, Peak, ProgramTrace, Step, StepKind, text_of};
+use super::history::Record;
+use super::step::{Call, Step, text_of};
+use super::trace::{Peak, ProgramTrace};
 use crate::experiment::Text;
 use crate::experiment::exercise::{Condition, Items, Requirement};
 use crate::history::observer::logs::ReplicaLog;
@@ -14,6 +16,8 @@ pub(super) enum Unmet {
         text: Text,
         /// The first item or the number that violates it.
         item: String,
+        /// The items whose history explains it.
+        subjects: Vec<String>,
         /// The call that reached that number, or the last commit.
         call: Option<Call>,
     },
@@ -28,10 +32,13 @@ pub(super) fn first_unmet<'a>(
     lab: &Lab,
     trace: &ProgramTrace,
 ) -> Option<Unmet> {
-    requirements.find_map(|Requirement { condition, text, .. }| match (State { lab, trace }).violation(condition) {
-        Ok(item) => Some(Unmet::Requirement { text: text.clone(), item: item?, call: call(trace, condition) }),
-        Err(partition) => Some(Unmet::Offline(partition)),
-    })
+    let state = State { lab, trace };
+    let unmet = |Requirement { condition, text, .. }: &Requirement| {
+        let Some(item) = state.violation(condition)? else { return Ok(None) };
+        let (subjects, call) = (state.subjects(condition, &item)?, call(trace, condition));
+        Ok(Some(Unmet::Requirement { text: text.clone(), item, subjects, call }))
+    };
+    requirements.find_map(|requirement| unmet(requirement).unwrap_or_else(|partition| Some(Unmet::Offline(partition))))
 }
 
 fn peak(trace: &ProgramTrace, condition: &Condition) -> Peak {
@@ -44,8 +51,7 @@ fn peak(trace: &ProgramTrace, condition: &Condition) -> Peak {
 }
 
 fn call(trace: &ProgramTrace, condition: &Condition) -> Option<Call> {
-    let commits =
-        trace.steps.iter().filter(|step| matches!(step.kind, StepKind::CommitOffsets | StepKind::SendOffsets));
+    let commits = trace.steps.iter().filter(|step| step.kind.commits_offsets());
     match condition {
         Condition::Committed { .. } => commits.rev().find_map(Step::call),
         _ => peak(trace, condition).call,
@@ -73,16 +79,23 @@ impl State<'_> {
                     .find(|(index, item)| items[..*index].contains(item))
                     .map(|(_, item)| item.clone())
             }
-            Condition::InOrder { items, topic } => first_out_of_order(self.items(items)?, &self.partitions(topic)?),
+            Condition::InOrder { items, topic } => first_out_of_order(self.items(items)?, &self.records(topic)?),
             Condition::Committed { group, topic } => {
                 let offsets =
                     groups(self.lab).into_iter().filter(|known| known.id == *group).flat_map(|known| known.offsets);
-                let offsets: Vec<_> = offsets.filter(|offset| offset.partition.topic == *topic).collect();
-                (0..).zip(self.partitions(topic)?).find_map(|(partition, records)| {
-                    let committed =
-                        offsets.iter().find(|of| of.partition.partition == partition).and_then(|of| of.committed);
-                    records.into_iter().find(|(offset, _)| committed <= Some(*offset)).map(|(_, value)| value)
-                })
+                let offsets: Vec<_> = offsets.collect();
+                let committed = |record: &Record| offsets.iter().find(|of| of.partition == record.partition)?.committed;
+                self.records(topic)?.into_iter().find(|it| committed(it) <= Some(it.offset)).map(|record| record.value)
+            }
+            Condition::Row { table, key, value } => {
+                let rows = self.lab.programs().measures().tables.get(table).into_iter().flatten();
+                let values: Vec<&str> = rows.filter(|row| row.0 == *key).map(|row| row.1.as_str()).collect();
+                (values != [value]).then(|| if values.is_empty() { text_of(None) } else { values.join(", ") })
+            }
+            Condition::Copies { topic, from } => {
+                let originals = self.read(from)?;
+                let is_copy = |stored: &Stored| originals.iter().any(|original| stored.is_copy_of(original));
+                self.read(topic)?.into_iter().find(|stored| !is_copy(stored)).map(|stored| stored.record.value)
             }
             Condition::PollsWithin(most) => (peak > most.0).then(|| (peak / 1000).to_string()),
             Condition::UnhandledAtMost(most) => (peak > *most as u64).then(|| peak.to_string()),
@@ -94,7 +107,7 @@ impl State<'_> {
         let (measures, clients) = (self.lab.programs().measures(), &self.lab.experiment().clients);
         let mut items = values.clone();
         if let Some(topic) = topic {
-            items.extend(self.partitions(topic)?.into_iter().flatten().map(|(_, value)| value));
+            items.extend(self.records(topic)?.into_iter().map(|record| record.value));
         }
         let rows = table.iter().filter_map(|table| measures.tables.get(table)).flatten();
         items.extend(rows.map(|(key, _)| key.clone()));
@@ -106,35 +119,70 @@ impl State<'_> {
         Ok(items)
     }
 
-    /// For each partition, the offsets and values that a `read_committed` consumer gets.
-    fn partitions(&self, topic: &str) -> Read<Vec<Vec<(i64, String)>>> {
-        let lab = self.lab;
-        let count = lab.topics().iter().find(|known| known.name == topic).map_or(1, |known| known.partitions);
-        let read = |partition| {
+    /// What a `read_committed` consumer gets, partition by partition.
+    fn read(&self, topic: &str) -> Read<Vec<Stored>> {
+        let (lab, mut all) = (self.lab, Vec::new());
+        for partition in 0..lab.topics().iter().find(|known| known.name == topic).map_or(1, |known| known.partitions) {
             let name = TopicPartition { topic: topic.to_owned(), partition };
             let is_running =
                 |node: &i32| lab.servers().get(node).is_some_and(|it| lab.world().state(*it) == ProcessState::Running);
             let leader = latest_leader(lab, topic, partition).map(|(node, _)| node).filter(is_running);
-            let records = leader.and_then(|node| ReplicaLog::read_committed(lab, &name, node)).ok_or(name)?;
-            Ok(records.into_iter().map(|(offset, _, value)| (offset, text_of(&value))).collect())
-        };
-        (0..count).map(read).collect()
+            let mut add = |it: crate::record::Record<'_>| {
+                all.push(Stored {
+                    record: Record { partition: name.clone(), offset: it.offset, value: text_of(it.value) },
+                    key: it.key.map(<[u8]>::to_vec),
+                    headers: it.headers().map(|(key, value)| (key.to_vec(), value.map(<[u8]>::to_vec))).collect(),
+                });
+            };
+            leader.and_then(|node| ReplicaLog::read_committed(lab, &name, node, &mut add)).ok_or(name)?;
+        }
+        Ok(all)
+    }
+
+    fn records(&self, topic: &str) -> Read<Vec<Record>> {
+        Ok(self.read(topic)?.into_iter().map(|stored| stored.record).collect())
+    }
+
+    /// What the history of a violation is about. A number has no history.
+    fn subjects(&self, condition: &Condition, item: &String) -> Read<Vec<String>> {
+        Ok(match condition {
+            Condition::InOrder { items, .. } => {
+                let earlier = self.items(items)?.into_iter().take_while(|earlier| earlier != item).last();
+                [item.clone()].into_iter().chain(earlier).collect()
+            }
+            Condition::Row { key, .. } => vec![key.clone()],
+            Condition::PollsWithin(_) | Condition::UnhandledAtMost(_) | Condition::ParallelAtLeast(_) => Vec::new(),
+            _ => vec![item.clone()],
+        })
     }
 }
 
+struct Stored {
+    record: Record,
+    key: Option<Vec<u8>>,
+    headers: Vec<(Vec<u8>, Option<Vec<u8>>)>,
+}
+
+impl Stored {
+    fn is_copy_of(&self, original: &Stored) -> bool {
+        (&self.record.value, &self.key) == (&original.record.value, &original.key)
+            && original.headers.iter().all(|header| self.headers.contains(header))
+    }
+}
+
+/// The first record with this value in the experiment's topics.
+pub(super) fn find_record(lab: &Lab, trace: &ProgramTrace, value: &str) -> Option<Record> {
+    let topics = lab.experiment().topics.iter().filter_map(|topic| (State { lab, trace }).records(&topic.name).ok());
+    topics.flatten().find(|record| record.value == value)
+}
+
 /// The first item that is missing, in another partition than the first item, or ahead of the one before it.
-fn first_out_of_order(items: Vec<String>, partitions: &[Vec<(i64, String)>]) -> Option<String> {
-    let position = |records: &[(i64, String)], item: &String| records.iter().position(|(_, value)| value == item);
-    let home =
-        partitions.iter().position(|records| items.first().is_some_and(|first| position(records, first).is_some()));
-    let mut previous = None;
-    items
-        .iter()
-        .find(|item| {
-            let mut copies =
-                partitions.iter().enumerate().filter_map(|(index, records)| Some((index, position(records, item)?)));
-            let only = copies.next().filter(|(index, _)| Some(*index) == home && copies.next().is_none());
-            only.is_none() || std::mem::replace(&mut previous, only) > only
-        })
-        .cloned()
+fn first_out_of_order(items: Vec<String>, records: &[Record]) -> Option<String> {
+    let mut previous: Option<&Record> = None;
+    items.into_iter().find(|item| {
+        let mut copies = records.iter().filter(|record| record.value == *item);
+        let Some(first) = copies.next() else { return true };
+        copies.any(|copy| copy.partition != first.partition)
+            || previous.replace(first).is_some_and(|it| !first.is_from(&it.partition, it.offset))
+    })
 }

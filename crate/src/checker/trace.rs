@@ -1,104 +1,40 @@
-//! What the program under test has done: its steps, and what requirements measure of them.
-//!
-//! A step is a change outside the process, or a send, which a crash can separate from its request.
+//! What the program under test has done: its steps, its history, and what requirements measure of them.
 
-use bytes::Bytes;
-
-use crate::disk::Slice;
+use super::history::{History, Incident, Record};
+use super::step::{Call, Request, Step, StepKind, text_of};
 use crate::history::state::client_of;
-use crate::history::story::sent_bytes;
 use crate::lab::Lab;
-use crate::node::{ConsumerRecord, Instant, TopicPartition};
-use crate::record::Batch;
-use crate::runner::{Operation, ProgramNote};
-use crate::sim::{Cause, Event, EventKind, WriteId};
-use crate::wire::messages::produce::ProduceRequest;
-use crate::wire::{ApiKey, RequestFrame};
+use crate::node::{CallId, ConsumerRecord, EffectKind, Input, Instant, Note, TopicPartition};
+use crate::runner::{ClientCall, Effect, Operation, ProgramNote};
+use crate::sim::{Event, EventKind, WriteId, peer_of};
+use crate::wire::{ApiKey, RequestFrame, without_size};
 
 /// Later ones get no faults.
 const STEPS_MAX: usize = 1_000;
 
-#[derive(Debug, Clone)]
-pub(super) struct Step {
-    pub at: Instant,
-    /// The program's client.
-    pub owner: usize,
-    pub kind: StepKind,
-    /// Of the call, from 1. `None` if a client acts by itself.
-    pub line: Option<u32>,
-    /// The values of the records that it concerns, or a row's key.
-    pub items: Vec<String>,
-    pub request: Option<WriteId>,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum StepKind {
-    /// The step is its end.
-    Handle {
-        called_at: Instant,
-    },
-    Write {
-        table: String,
-        is_delete: bool,
-    },
-    CommitDatabase,
-    Send,
-    /// `is_first`: it has the sequence number 0 of a partition.
-    Produce {
-        is_first: bool,
-        has_response: bool,
-    },
-    CommitOffsets,
-    SendOffsets,
-    EndTransaction {
-        commits: bool,
-    },
-}
-
-impl StepKind {
-    /// `None` unless the step is a request.
-    pub fn api(&self) -> Option<ApiKey> {
-        match self {
-            StepKind::Produce { .. } => Some(ApiKey::PRODUCE),
-            StepKind::CommitOffsets => Some(ApiKey::OFFSET_COMMIT),
-            StepKind::SendOffsets => Some(ApiKey::TXN_OFFSET_COMMIT),
-            StepKind::EndTransaction { .. } => Some(ApiKey::END_TXN),
-            StepKind::Handle { .. } | StepKind::Write { .. } | StepKind::CommitDatabase | StepKind::Send => None,
-        }
-    }
-}
-
-impl Step {
-    pub fn call(&self) -> Option<Call> {
-        Some(Call { at: self.at, line: self.line? })
-    }
-
-    pub fn concerns(&self, item: Option<&str>) -> bool {
-        self.items.iter().any(|own| Some(own.as_str()) == item)
-    }
-}
-
-type RecordId = (TopicPartition, i64);
-
 /// What is known of a process since its last start.
 #[derive(Debug, Clone, Default)]
 struct Process {
-    /// Each record once, with its value.
-    polled: Vec<(RecordId, String)>,
-    handled: Vec<RecordId>,
-    committed: Vec<RecordId>,
-    handling: Vec<(RecordId, Step)>,
+    /// The program's client.
+    owner: usize,
+    /// Each record once.
+    polled: Vec<Record>,
+    handled: Vec<Record>,
+    committed: Vec<Record>,
+    handling: Vec<(Record, Step)>,
     is_running: bool,
+    has_lost_main: bool,
     /// Of its last poll.
     poll_line: Option<u32>,
     /// When its last poll returned, unless it is in one.
     polled_at: Option<Instant>,
-    /// The line and the records of a commit whose request is still to come.
-    called_commit: Option<(Option<u32>, Vec<String>)>,
-    /// The values that it has sent since its last Produce request.
-    unsent: Vec<String>,
-    /// The line of the last call that ends a transaction, and whether it commits.
-    end_transaction: (Option<u32>, bool),
+    /// Of a seek that has not set a position yet.
+    seek_line: Option<u32>,
+    /// Its sends, commits and ends of transactions that have no result yet.
+    calls: Vec<(CallId, Step)>,
+    /// The values and the keys that it has written in its open transactions.
+    in_transaction: Vec<String>,
+    in_database_transaction: Vec<String>,
     /// It has committed offsets, and done nothing since.
     has_committed: bool,
 }
@@ -108,12 +44,6 @@ struct Process {
 pub(super) struct Peak {
     pub value: u64,
     pub call: Option<Call>,
-}
-
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Call {
-    pub at: Instant,
-    pub line: u32,
 }
 
 impl Peak {
@@ -128,61 +58,96 @@ impl Peak {
 pub(super) struct ProgramTrace {
     /// Oldest first.
     pub steps: Vec<Step>,
+    pub history: History,
     pub handled: Vec<String>,
     pub poll_gap_us: Peak,
     pub unhandled: Peak,
     pub parallel: Peak,
+    pub is_threaded: bool,
     /// The exception that an executor's task threw last.
     pub task_failure: Option<String>,
+    /// The thread and the stack trace of the first uncaught exception, and of the last different one.
+    pub uncaught: Vec<(String, String)>,
     /// Its last activity. An empty poll and a repeated commit do not count.
     pub active_at: Instant,
-    /// Each instance of the program, with its client.
-    processes: Vec<(usize, Process)>,
-}
-
-pub(super) fn text_of(value: &Option<Bytes>) -> String {
-    String::from_utf8_lossy(value.as_deref().unwrap_or(b"null")).into_owned()
-}
-
-fn id_of(record: &ConsumerRecord) -> RecordId {
-    (record.partition.clone(), record.offset)
-}
-
-fn produce_step(frame: &Bytes) -> StepKind {
-    let request = RequestFrame::new(frame.slice(4..)).ok().and_then(|request| request.read::<ProduceRequest>());
-    let has_response = request.as_ref().is_some_and(|request| request.acks != 0);
-    let mut partitions = request.into_iter().flat_map(|it| it.topic_data).flat_map(|topic| topic.partition_data);
-    let is_first = partitions.any(|partition| match partition.records {
-        Some(Slice::Bytes(bytes)) => Batch::new(bytes).is_ok_and(|batch| batch.base_sequence() == 0),
-        _ => false,
-    });
-    StepKind::Produce { is_first, has_response }
+    /// Each instance of the program.
+    processes: Vec<Process>,
+    /// The commits of offsets that no broker has received yet.
+    commits: Vec<Step>,
 }
 
 impl Process {
+    fn step(&self, at: Instant, line: Option<u32>, kind: StepKind, items: Vec<String>) -> Step {
+        Step { at, owner: self.owner, kind, line, items, request: None }
+    }
+
     /// Returns the values of the polled records that no earlier commit has passed, and these offsets do.
     fn commit(&mut self, offsets: Option<&[(TopicPartition, i64)]>) -> Vec<String> {
-        let is_passed = |(partition, offset): &RecordId| {
-            offsets.is_none_or(|offsets| offsets.iter().any(|(of, next)| of == partition && offset < next))
+        let is_passed = |record: &Record| {
+            offsets
+                .is_none_or(|offsets| offsets.iter().any(|(of, next)| *of == record.partition && record.offset < *next))
         };
-        let new = self.polled.iter().filter(|(id, _)| is_passed(id) && !self.committed.contains(id));
-        let (ids, values): (Vec<_>, _) = new.cloned().unzip();
-        self.committed.extend(ids);
-        values
+        let known = self.committed.len();
+        let new = self.polled.iter().filter(|record| is_passed(record) && !self.committed.contains(record));
+        self.committed.extend(new.cloned().collect::<Vec<_>>());
+        self.committed[known..].iter().map(|record| record.value.clone()).collect()
+    }
+
+    /// It will poll the records from this offset on again.
+    fn rewind(&mut self, partition: &TopicPartition, offset: i64) {
+        self.polled.retain(|record| !record.is_from(partition, offset));
+        self.committed.retain(|record| !record.is_from(partition, offset));
+    }
+
+    fn effect_step(&self, effect: &Effect, now: Instant, line: Option<u32>) -> Step {
+        let (kind, items) = match effect.clone() {
+            Effect::Handle(record) => (StepKind::Handle { called_at: now }, vec![text_of(record.value.as_deref())]),
+            Effect::Write { table, key, value } => (StepKind::Write { table, value }, vec![key]),
+            Effect::CommitDatabase => (StepKind::CommitDatabase, self.in_database_transaction.clone()),
+        };
+        self.step(now, line, kind, items)
+    }
+
+    fn request_step(&mut self, request: &RequestFrame, at: Instant) -> Option<Step> {
+        let caller = |api| self.calls.iter().map(|(_, step)| step).rfind(|step| step.kind.api() == Some(api)).cloned();
+        match request.api_key() {
+            ApiKey::PRODUCE => StepKind::produce(request).map(|(kind, values)| self.step(at, None, kind, values)),
+            // `close` aborts an open transaction.
+            ApiKey::END_TXN => Some(caller(ApiKey::END_TXN).map_or_else(
+                || self.step(at, None, StepKind::EndTransaction { commits: false }, self.in_transaction.clone()),
+                |call| Step { at, ..call },
+            )),
+            api @ (ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT) => {
+                let kind = if api == ApiKey::OFFSET_COMMIT { StepKind::CommitOffsets } else { StepKind::SendOffsets };
+                let (line, items) = caller(ApiKey::OFFSET_COMMIT)
+                    .map_or_else(|| (None, self.commit(None)), |call| (call.line, call.items));
+                Some(self.step(at, line, kind, items))
+            }
+            _ => None,
+        }
     }
 }
 
 impl ProgramTrace {
     pub fn follow(&mut self, owner: usize) {
-        self.processes.push((owner, Process::default()));
+        self.processes.push(Process { owner, ..Process::default() });
     }
 
     pub fn owners(&self) -> impl Iterator<Item = usize> + '_ {
-        self.processes.iter().map(|(owner, _)| *owner)
+        self.processes.iter().map(|process| process.owner)
     }
 
     pub fn is_handling(&self) -> bool {
-        self.processes.iter().any(|(_, process)| !process.handling.is_empty())
+        self.processes.iter().any(|process| !process.handling.is_empty())
+    }
+
+    /// Whether a process keeps running although its `main` has thrown, or it has closed the consumer that it polled.
+    pub fn has_zombie(&self, lab: &Lab) -> bool {
+        let is_consuming =
+            |client| lab.programs().is_open(client) && lab.experiment().clients[client].kind.is_consumer();
+        self.processes.iter().any(|it| {
+            it.has_lost_main || (it.poll_line.is_some() && !lab.programs().clients_of(it.owner).any(is_consuming))
+        })
     }
 
     /// The step with a line that occurs most often, and how often, if that is more than `times`.
@@ -193,131 +158,208 @@ impl ProgramTrace {
         steps.rev().map(|step| (step, count(step))).max_by_key(|(_, count)| *count).filter(|(_, count)| *count > times)
     }
 
-    /// `lab` is right after the event.
-    pub fn add(&mut self, event: &Event, lab: &Lab) {
+    /// `lab` is right after the event. Returns the program's requests in it.
+    pub fn add(&mut self, event: &Event, lab: &Lab) -> Vec<Step> {
         let (programs, now) = (lab.programs(), event.at);
         let sender = match event.what {
             EventKind::Handled { process, .. } => client_of(lab, process).map(|client| programs.owner_of(client)),
             _ => None,
         };
-        let mut processes = std::mem::take(&mut self.processes);
-        for (owner, process) in &mut processes {
+        let (mut processes, mut requests) = (std::mem::take(&mut self.processes), Vec::new());
+        for process in &mut processes {
+            let owner = process.owner;
+            let operations = programs.notes().iter().filter_map(|(of, note)| match note {
+                ProgramNote::Operation { operation, line } if *of == owner => Some((operation, *line)),
+                _ => None,
+            });
             self.finish_handling(process, now);
-            for (_, note) in programs.notes().iter().filter(|(of, _)| of == owner) {
-                if let ProgramNote::Operation { operation, line } = note {
-                    let step = Step {
-                        at: now,
-                        owner: *owner,
-                        kind: StepKind::Send,
-                        line: *line,
-                        items: Vec::new(),
-                        request: None,
-                    };
-                    self.add_operation(process, operation, step);
+            if sender == Some(owner) {
+                requests = self.add_requests(process, event);
+                if !operations.clone().any(|(operation, _)| matches!(operation, Operation::Polled(_))) {
+                    self.add_positions(process, event);
                 }
             }
-            if sender == Some(*owner) {
-                self.add_requests(process, *owner, event);
+            operations.for_each(|(operation, line)| self.add_operation(process, operation, now, line));
+            if programs.uncommitted_writes(owner).is_empty() {
+                process.in_database_transaction.clear();
             }
             if let Some(at) = process.polled_at {
                 self.poll_gap_us.raise(now.since(at).0, at, process.poll_line);
             }
-            let is_running = programs.lifecycle(*owner).is_running;
-            if std::mem::replace(&mut process.is_running, is_running) != is_running {
+            let lifecycle = programs.lifecycle(owner);
+            self.is_threaded |= lifecycle.is_threaded;
+            if std::mem::replace(&mut process.is_running, lifecycle.is_running) != lifecycle.is_running {
                 self.active_at = self.active_at.max(now);
             }
-            if !is_running {
-                *process = Process::default();
+            if !lifecycle.is_running {
+                *process = Process { owner, ..Process::default() };
             }
         }
         self.processes = processes;
+        self.add_stored_offsets(event);
+        requests
+    }
+
+    fn note_activity(&mut self, process: &mut Process, now: Instant) {
+        (self.active_at, process.has_committed) = (self.active_at.max(now), false);
     }
 
     fn finish_handling(&mut self, process: &mut Process, now: Instant) {
-        for (id, step) in process.handling.extract_if(.., |(_, step)| step.at <= now) {
+        while let Some(index) = process.handling.iter().position(|(_, step)| step.at <= now) {
+            let (record, step) = process.handling.remove(index);
             self.handled.extend_from_slice(&step.items);
+            self.note_activity(process, now);
             self.push(step);
-            (self.active_at, process.has_committed) = (self.active_at.max(now), false);
-            if !process.handled.contains(&id) {
-                process.handled.push(id);
+            if !process.handled.contains(&record) {
+                process.handled.push(record);
             }
         }
     }
 
-    /// `step` has the time and the line of the call.
-    fn add_operation(&mut self, process: &mut Process, operation: &Operation, step: Step) {
-        let now = step.at;
-        let (kind, item) = match operation {
-            Operation::Poll => return (process.polled_at, process.poll_line) = (None, step.line),
-            Operation::TaskFailed(exception) => return self.task_failure = Some(exception.clone()),
+    fn add_operation(&mut self, process: &mut Process, operation: &Operation, now: Instant, line: Option<u32>) {
+        let incident = match operation {
+            Operation::Called(id, call) => return self.add_call(process, *id, call, now, line),
+            Operation::Completed(id, error) => return self.add_result(process, *id, *error),
             Operation::Polled(records) => return self.add_polled(process, records, now),
-            Operation::CommitOffsets(offsets) => {
-                return process.called_commit = Some((step.line, process.commit(offsets.as_deref())));
+            Operation::Effect(effect, at) => {
+                let step = Step { at: *at, ..process.effect_step(effect, now, line) };
+                if let Effect::Handle(record) = effect {
+                    self.parallel.raise(process.handling.len() as u64 + 1, now, line);
+                    return process.handling.push((Record::of(record), step));
+                }
+                process.in_database_transaction.extend_from_slice(&step.items);
+                self.note_activity(process, now);
+                return self.push(step);
             }
-            Operation::EndTransaction { commits } => return process.end_transaction = (step.line, *commits),
-            Operation::Handle { record, until } => {
-                let (kind, items) = (StepKind::Handle { called_at: now }, vec![text_of(&record.value)]);
-                self.parallel.raise(process.handling.len() as u64 + 1, now, step.line);
-                return process.handling.push((id_of(record), Step { at: *until, kind, items, ..step }));
+            Operation::TaskFailed(exception) => return self.task_failure = Some(exception.clone()),
+            Operation::Started => Incident::Started,
+            Operation::Exited(code) => code.map_or(Incident::Crashed, Incident::Exited),
+            Operation::RollBackDatabase => Incident::RolledBack(std::mem::take(&mut process.in_database_transaction)),
+            Operation::Threw(effect) => {
+                self.note_activity(process, now);
+                Incident::Threw(process.effect_step(effect, now, line))
             }
-            Operation::Send(value) => {
-                process.unsent.push(text_of(value));
-                (StepKind::Send, Some(text_of(value)))
+            Operation::Uncaught { thread, stack_trace } => {
+                process.has_lost_main |= thread == "main";
+                if self.uncaught.iter().all(|(_, known)| known != stack_trace) {
+                    self.uncaught.truncate(1);
+                    self.uncaught.push((thread.clone(), stack_trace.clone()));
+                }
+                Incident::Uncaught { thread: thread.clone() }
             }
-            Operation::Write { table, key, is_delete } => {
-                (StepKind::Write { table: table.clone(), is_delete: *is_delete }, Some(key.clone()))
-            }
-            Operation::CommitDatabase => (StepKind::CommitDatabase, None),
         };
-        (self.active_at, process.has_committed) = (self.active_at.max(now), false);
-        self.push(Step { kind, items: item.into_iter().collect(), ..step });
+        self.history.add(process.owner, line, incident);
+    }
+
+    fn add_call(&mut self, process: &mut Process, id: CallId, call: &ClientCall, now: Instant, line: Option<u32>) {
+        let (kind, items) = match call {
+            ClientCall::Poll => return (process.polled_at, process.poll_line) = (None, line),
+            ClientCall::Seek => return process.seek_line = line,
+            ClientCall::Unread(positions) => {
+                return positions.iter().for_each(|(partition, offset)| {
+                    process.rewind(partition, *offset);
+                    self.history.unread(process.owner, partition, *offset);
+                });
+            }
+            ClientCall::Send(value) => (StepKind::Send, vec![text_of(value.as_deref())]),
+            ClientCall::CommitOffsets(offsets) => (StepKind::CommitOffsets, process.commit(offsets.as_deref())),
+            ClientCall::EndTransaction { commits } => {
+                (StepKind::EndTransaction { commits: *commits }, process.in_transaction.clone())
+            }
+        };
+        let step = process.step(now, line, kind, items);
+        if step.kind == StepKind::Send {
+            process.in_transaction.extend_from_slice(&step.items);
+            self.note_activity(process, now);
+            self.push(step.clone());
+        }
+        if process.calls.len() < STEPS_MAX {
+            process.calls.push((id, step));
+        }
+    }
+
+    fn add_result(&mut self, process: &mut Process, id: CallId, error: Option<&'static str>) {
+        let Some((_, step)) = process.calls.extract_if(.., |(call, _)| *call == id).next() else { return };
+        match (error, &step.kind) {
+            (Some(class), _) => self.history.add(step.owner, step.line, Incident::Failed(step, class)),
+            (None, StepKind::Send) => self.history.add(step.owner, step.line, Incident::Acknowledged(step.items)),
+            (None, StepKind::EndTransaction { .. }) => process.in_transaction.clear(),
+            (None, _) => {}
+        }
     }
 
     fn add_polled(&mut self, process: &mut Process, records: &[ConsumerRecord], now: Instant) {
         process.polled_at = Some(now);
-        for record in records {
-            (self.active_at, process.has_committed) = (self.active_at.max(now), false);
-            if process.polled.len() < STEPS_MAX && process.polled.iter().all(|(id, _)| *id != id_of(record)) {
-                process.polled.push((id_of(record), text_of(&record.value)));
+        if records.is_empty() {
+            return;
+        }
+        self.note_activity(process, now);
+        let records: Vec<Record> = records.iter().map(Record::of).collect();
+        for record in &records {
+            if process.polled.len() < STEPS_MAX && !process.polled.contains(record) {
+                process.polled.push(record.clone());
             }
         }
-        let unhandled = process.polled.len().saturating_sub(process.handled.len());
+        let unhandled = process.polled.iter().filter(|record| !process.handled.contains(record)).count();
         self.unhandled.raise(unhandled as u64, now, process.poll_line);
+        self.history.add_poll(process.owner, process.poll_line, records);
     }
 
-    fn add_requests(&mut self, process: &mut Process, owner: usize, event: &Event) {
-        for effect in 0..event.effects().len() as u32 {
-            let Some(frame) = sent_bytes(event, Cause { event: event.id, effect: Some(effect) }) else { continue };
-            let api = frame.get(4..).and_then(<[u8]>::first_chunk).map(|key| ApiKey(i16::from_be_bytes(*key)));
-            let (kind, line, items) = match api {
-                Some(ApiKey::PRODUCE) => (produce_step(&frame), None, std::mem::take(&mut process.unsent)),
-                Some(ApiKey::END_TXN) => {
-                    let (line, commits) = process.end_transaction;
-                    (StepKind::EndTransaction { commits }, line, Vec::new())
-                }
-                Some(api @ (ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT)) => {
-                    let (line, items) = process.called_commit.take().unwrap_or_else(|| (None, process.commit(None)));
-                    (
-                        if api == ApiKey::OFFSET_COMMIT { StepKind::CommitOffsets } else { StepKind::SendOffsets },
-                        line,
-                        items,
-                    )
-                }
-                _ => continue,
-            };
-            // An idle consumer repeats its commit for ever.
-            if matches!(kind, StepKind::CommitOffsets | StepKind::SendOffsets)
-                && std::mem::replace(&mut process.has_committed, true)
-            {
-                continue;
+    /// Those that a seek, a committed offset or a reset has set.
+    fn add_positions(&mut self, process: &mut Process, event: &Event) {
+        let is_call = matches!(event.what, EventKind::Handled { input: Input::Command { .. }, .. });
+        for note in event.notes() {
+            let Note::PositionSet { partition, offset } = note else { continue };
+            let line = process.seek_line.take();
+            if line.is_some() || !is_call {
+                process.rewind(partition, *offset);
+                self.history.add(process.owner, line, Incident::Positioned(partition.clone(), *offset));
             }
-            let request = Some(WriteId { ordinal: event.id.ordinal, effect });
-            self.push(Step { at: event.at, owner, kind, line, items, request });
+        }
+    }
+
+    fn add_requests(&mut self, process: &mut Process, event: &Event) -> Vec<Step> {
+        let mut requests = Vec::new();
+        for (effect, sent) in (0..).zip(event.effects()) {
+            let EffectKind::Send { conn, ref chunks } = sent.kind else { continue };
+            let frame = without_size(chunks.clone());
+            let Some(frame) = frame.and_then(|frame| RequestFrame::new(frame).ok()) else { continue };
+            let Some(mut step) = process.request_step(&frame, event.at) else { continue };
+            let write = WriteId { ordinal: event.id.ordinal, effect };
+            step.request = Some(Request { write, conn: peer_of(conn), correlation_id: frame.correlation_id() });
+            if step.kind.commits_offsets() {
+                self.commits.push(step.clone());
+                // An idle consumer repeats its commit for ever.
+                if std::mem::replace(&mut process.has_committed, true) && step.items.is_empty() {
+                    continue;
+                }
+            }
+            requests.push(step.clone());
+            self.push(step);
+        }
+        requests
+    }
+
+    /// The history has what the coordinator has stored, and not what the program meant to commit.
+    fn add_stored_offsets(&mut self, event: &Event) {
+        let mut commit = None;
+        for note in event.notes() {
+            match note {
+                Note::RequestReceived { conn, correlation_id, .. } => {
+                    let is_it = |request: Request| (request.conn, request.correlation_id) == (*conn, *correlation_id);
+                    commit = self.commits.extract_if(.., |step| step.request.is_some_and(is_it)).next();
+                }
+                Note::OffsetCommitted { partition, offset, .. } if let Some(step) = &commit => {
+                    self.history.add_commit(step, partition, *offset);
+                }
+                _ => {}
+            }
         }
     }
 
     fn push(&mut self, step: Step) {
         if self.steps.len() < STEPS_MAX {
+            self.history.add(step.owner, step.line, Incident::Step(step.clone()));
             self.steps.push(step);
         }
     }

@@ -3,48 +3,105 @@
 use serde_json::{Value, json};
 
 use super::output::{ExitStatus, Output, escape_controls};
-use crate::checker::{CheckError, Checker, Verdict};
-use crate::experiment::Variant;
+use super::table;
+use crate::checker::{CheckError, Checker, Failure, Verdict, checked_with};
+use crate::experiment::exercise::DataSet;
 use crate::experiment::reader::{ReadError, normalize, with_pasted_hint};
+use crate::experiment::{Lesson, Variant};
 use crate::java::CompileError;
 use crate::message::{Argument, Language, Message, message};
 
+/// A Java file.
+pub(crate) struct Submission {
+    pub path: String,
+    /// Or why it cannot be read.
+    pub text: Result<String, String>,
+}
+
+fn output(stdout: String, has_passed: bool) -> Output {
+    Output { stdout, stderr: String::new(), status: if has_passed { ExitStatus::Success } else { ExitStatus::Failed } }
+}
+
 #[derive(Clone, Copy)]
 pub(crate) struct Grade<'a> {
+    pub lesson: &'a Lesson,
     pub variant: &'a Variant,
     pub json: bool,
     pub language: Language,
 }
 
 impl Grade<'_> {
-    pub fn check(self, path: &str, text: &str) -> Output {
-        let text = normalize(text);
-        let verdict = Checker::new(self.variant, &text).and_then(|mut checker| {
-            loop {
-                if let Some(verdict) = checker.work(&mut || false).map_err(CheckError::Run)? {
-                    return Ok(verdict);
-                }
-            }
-        });
-        match verdict {
-            Ok(verdict) => Output {
-                stdout: if self.json {
-                    format!("{:#}\n", self.json_of(&verdict))
-                } else {
-                    self.text_of(&verdict, path, &text)
-                },
-                stderr: String::new(),
-                status: if verdict.failure.is_some() { ExitStatus::Failed } else { ExitStatus::Success },
-            },
-            Err(CheckError::NoExercise) => self.invalid(&self.no_exercise()),
-            Err(CheckError::Run(why)) => self.invalid(&why.to_message()),
-            Err(CheckError::Compile(errors)) => {
-                let locate = |CompileError { line, column, message, .. }| {
-                    with_pasted_hint(ReadError { file: path.to_owned(), line, column, message }, &text).to_message()
-                };
-                self.invalid(&Message::joined(errors.into_iter().map(locate).collect(), "\n"))
+    /// The error says why there is no verdict.
+    fn verdict(self, path: &str, text: &str) -> Result<Verdict, Message> {
+        let (data_sets, mut text) = (self.lesson.data_sets(self.variant), normalize(text).into_owned());
+        for DataSet { experiment, exercise, .. } in &data_sets {
+            text = experiment.without_jvm_stand_ins(&exercise.client, &text);
+        }
+        let locate = |CompileError { line, column, message, .. }| {
+            with_pasted_hint(ReadError { file: path.to_owned(), line, column, message }, &text).to_message()
+        };
+        let mut checker = Checker::new(data_sets, &text).map_err(|error| match error {
+            CheckError::NoExercise => self.no_exercise(),
+            CheckError::Run(why) => why.to_message(),
+            CheckError::Compile(errors) => Message::joined(errors.into_iter().map(locate).collect(), "\n"),
+        })?;
+        loop {
+            if let Some(verdict) = checker.work(&mut || false).map_err(|why| why.to_message())? {
+                return Ok(verdict);
             }
         }
+    }
+
+    /// `arguments` are the paths as given. Unless they are one file, each submission gets a row.
+    pub fn check(self, arguments: &[String], submissions: &[Submission]) -> Output {
+        let refuse = |why: &str| Output::error(ExitStatus::Invalid, &why);
+        match submissions {
+            _ if self.variant.presentation.exercise.is_none() => self.invalid(&self.no_exercise()),
+            [] => refuse(&message!("grade-no-files", path = arguments.join(", ")).text(self.language)),
+            [Submission { path, text }] if arguments == [path.as_str()] => {
+                text.as_ref().map_or_else(|why| refuse(why), |text| self.check_one(path, text))
+            }
+            _ => self.check_each(submissions),
+        }
+    }
+
+    fn check_one(self, path: &str, text: &str) -> Output {
+        match self.verdict(path, text) {
+            Ok(verdict) if self.json => output(format!("{:#}\n", self.json_of(&verdict)), verdict.failure.is_none()),
+            Ok(verdict) => output(self.text_of(&verdict, path, &normalize(text)), verdict.failure.is_none()),
+            Err(why) => self.invalid(&why),
+        }
+    }
+
+    fn check_each(self, submissions: &[Submission]) -> Output {
+        let cell = |message: &Message| escape_controls(message.text(self.language).lines().next().unwrap_or_default());
+        let headings =
+            [message!("grade-file"), message!("grade-result"), message!("grade-reason")].each_ref().map(cell);
+        let (mut rows, mut files, mut passed) = (table::new(&headings.each_ref().map(String::as_str)), Vec::new(), 0);
+        for Submission { path, text } in submissions {
+            let verdict = text.as_ref().map_err(Message::verbatim).and_then(|text| self.verdict(path, text));
+            let (result, reason) = match verdict.as_ref().map(|verdict| &verdict.failure) {
+                Ok(None) => {
+                    passed += 1;
+                    (message!("grade-passed"), String::new())
+                }
+                Ok(Some(Failure { problem, causes, .. })) => {
+                    let reason: Vec<_> = std::iter::once(problem).chain(causes.first()).map(cell).collect();
+                    (message!("grade-failed"), reason.join(" "))
+                }
+                Err(why) => (message!("grade-invalid"), cell(why)),
+            };
+            rows.add_row([escape_controls(path).replace('\n', "\\n"), cell(&result), reason]);
+            let mut file = verdict.map_or_else(|why| self.error_json(&why), |verdict| self.json_of(&verdict));
+            file["file"] = json!(path);
+            files.push(file);
+        }
+        let (name, count) = (&self.variant.experiment.name, submissions.len());
+        let stdout = match self.json {
+            true => format!("{:#}\n", json!({ "exercise": name, "passed": passed == count, "files": files })),
+            false => format!("{}\n{}\n", table::text(&rows), cell(&message!("grade-total", passed, count))),
+        };
+        output(stdout, passed == count)
     }
 
     /// The task as a comment, and the starter or the solution.
@@ -59,29 +116,34 @@ impl Grade<'_> {
         if code.is_empty() {
             return self.invalid(&message!("check-no-solution", name = experiment.name));
         }
-        let about = self.language.of(about);
+        let conditions = (!is_solution).then(|| checked_with(&self.lesson.data_sets(self.variant)).text(self.language));
+        let about = self.language.of(about).lines().chain(conditions.iter().flat_map(|text| text.lines()));
         // Java reads a Unicode escape in a comment too.
-        let comment: String = about.lines().map(|line| format!("// {}\n", line.replace("\\u", "\\ u"))).collect();
+        let comment: String = about.map(|line| format!("// {}\n", line.replace("\\u", "\\ u"))).collect();
         let stdout = escape_controls(&format!("{comment}{}\n", code.trim_end().replace('\t', "    ")));
-        Output { stdout, stderr: String::new(), status: ExitStatus::Success }
+        output(stdout, true)
     }
 
     fn no_exercise(self) -> Message {
         message!("check-no-exercise", name = self.variant.experiment.name)
     }
 
+    fn error_json(self, why: &Message) -> Value {
+        json!({ "exercise": self.variant.experiment.name, "passed": false, "error": why.text(self.language) })
+    }
+
     fn invalid(self, why: &Message) -> Output {
-        let error =
-            json!({ "exercise": self.variant.experiment.name, "passed": false, "error": why.text(self.language) });
-        let stdout = if self.json { format!("{error:#}\n") } else { String::new() };
+        let stdout = if self.json { format!("{:#}\n", self.error_json(why)) } else { String::new() };
         Output { stdout, ..Output::error(ExitStatus::Invalid, &why.text(self.language)) }
     }
 
     fn text_of(self, verdict: &Verdict, path: &str, text: &str) -> String {
         let mut lines = vec![verdict.summary.text(self.language)];
         if let Some(failure) = &verdict.failure {
-            let messages = std::iter::once(&failure.problem).chain(&failure.causes).chain(&failure.exception);
+            let messages = std::iter::once(&failure.problem).chain(&failure.causes);
             lines.extend(messages.map(|message| message.text(self.language)));
+            lines.extend(failure.history.iter().map(|sentence| format!("  {}", sentence.text(self.language))));
+            lines.extend(failure.exception.as_ref().map(|message| message.text(self.language)));
             let code = failure.line.and_then(|line| Some((line, text.lines().nth(line as usize - 1)?)));
             lines.extend(code.map(|(line, code)| format!("{path}:{line}: {}", code.trim())));
         }
@@ -96,6 +158,7 @@ impl Grade<'_> {
             json!({
                 "problem": text(&failure.problem),
                 "causes": failure.causes.iter().map(text).collect::<Vec<_>>(),
+                "history": failure.history.iter().map(text).collect::<Vec<_>>(),
                 "faults": failure.faults.iter().map(|fault| fault.name()).collect::<Vec<_>>(),
                 "line": failure.line,
                 "exception": failure.exception.as_ref().map(text),

@@ -126,6 +126,11 @@ pub enum Control {
         name: String,
         of: String,
     },
+    /// Injects a fault into a Java program.
+    Java {
+        name: String,
+        fault: JavaFault,
+    },
 }
 
 /// Whose configuration a setting changes.
@@ -182,6 +187,18 @@ words! {
         Close = "close",
         /// Runs the program again from its first line, unless it is a producer's and has finished.
         Restart = "restart",
+    }
+}
+
+words! {
+    JavaFault {
+        /// SIGSTOP: its threads and its clients are paused.
+        Pause = "pause",
+        Resume = "resume",
+        /// Its next `handle`, or write or commit of `db`, throws. So do repetitions of that call, for a while.
+        Throw = "throw",
+        /// From now on, also after a restart, its threads wait for random times between lines, as on a busy machine.
+        Jitter = "jitter",
     }
 }
 

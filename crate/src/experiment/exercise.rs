@@ -2,8 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Text;
+use super::{Experiment, KnobValue, Lesson, Text, Variant};
 use crate::node::Duration;
+
+/// Longer than a program's own wait of a minute, and shorter than a producer's default `delivery.timeout.ms`.
+pub(crate) const LONG_FAULT: Duration = Duration::from_ms(65_000);
+/// How often a repeated call or request fails. It is more than the attempts after which programs give up.
+pub(crate) const FAILURES_MAX: u32 = 25;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Exercise {
@@ -16,8 +21,47 @@ pub(crate) struct Exercise {
     pub explanation: Text,
     /// In the order in which they are tried.
     pub faults: Vec<ExerciseFault>,
+    /// The knob whose values are the data sets. A check tries all of them.
+    pub data_sets: Option<String>,
     /// The first that is not met is reported.
     pub requirements: Vec<Requirement>,
+}
+
+/// A variant with which an exercise is checked.
+#[derive(Clone)]
+pub(crate) struct DataSet {
+    pub experiment: Experiment,
+    pub exercise: Exercise,
+    /// The knob and its value. `None` if the exercise has only this one.
+    pub choice: Option<(String, KnobValue)>,
+}
+
+impl Lesson {
+    /// The other knobs keep the values of `variant`. Empty if that has no exercise.
+    pub(crate) fn data_sets(&self, variant: &Variant) -> Vec<DataSet> {
+        let data_set = |variant: &Variant, choice| {
+            Some(DataSet {
+                experiment: variant.experiment.clone(),
+                exercise: variant.presentation.exercise.clone()?,
+                choice,
+            })
+        };
+        let Some(knob) = self.knobs.iter().find(|knob| variant.selects_data_set(&knob.name)) else {
+            return Vec::from_iter(data_set(variant, None));
+        };
+        let with = |value: &KnobValue| {
+            let mut choices = variant.choices.clone();
+            choices.insert(knob.name.clone(), value.value.clone());
+            data_set(self.variant(&choices).ok()?, Some((knob.name.clone(), value.clone())))
+        };
+        knob.values.iter().filter_map(with).collect()
+    }
+}
+
+impl Variant {
+    pub(crate) fn selects_data_set(&self, knob: &str) -> bool {
+        self.presentation.exercise.as_ref().is_some_and(|exercise| exercise.data_sets.as_deref() == Some(knob))
+    }
 }
 
 /// `docs/embed/exercises.md` says where each is injected.
@@ -31,10 +75,14 @@ pub(crate) enum ExerciseFault {
     Hang,
     Failover,
     Rebalance,
+    Shutdown,
+    Slow,
+    Throw,
+    Pause,
 }
 
 impl ExerciseFault {
-    pub const ALL: [(&str, ExerciseFault); 8] = [
+    pub const ALL: [(&str, ExerciseFault); 12] = [
         ("crash", ExerciseFault::Crash),
         ("lost-response", ExerciseFault::LostResponse),
         ("retriable-error", ExerciseFault::RetriableError),
@@ -43,16 +91,25 @@ impl ExerciseFault {
         ("hang", ExerciseFault::Hang),
         ("failover", ExerciseFault::Failover),
         ("rebalance", ExerciseFault::Rebalance),
+        ("shutdown", ExerciseFault::Shutdown),
+        ("slow", ExerciseFault::Slow),
+        ("throw", ExerciseFault::Throw),
+        ("pause", ExerciseFault::Pause),
     ];
 
     /// Whether it changes the cluster or the group so much that a run has at most one.
     pub fn is_once_in_a_run(self) -> bool {
-        matches!(self, Self::Outage | Self::Failover | Self::Rebalance)
+        matches!(self, Self::Outage | Self::Failover | Self::Rebalance | Self::Shutdown | Self::Pause)
     }
 
-    /// A hang is two faults already: it ends in a crash.
+    /// A hang is two faults already: it ends in a crash. So is a pause, which starts a second instance.
     pub fn is_paired(self) -> bool {
-        self != Self::Hang
+        !matches!(self, Self::Hang | Self::Pause)
+    }
+
+    /// Whether it can last for [`LONG_FAULT`], or a good part of that.
+    pub fn is_long(self) -> bool {
+        matches!(self, Self::Reject | Self::Outage | Self::Hang | Self::Slow | Self::Throw | Self::Pause)
     }
 
     pub fn name(self) -> &'static str {
@@ -65,8 +122,10 @@ pub(crate) struct Requirement {
     pub condition: Condition,
     /// What the reader is told if it is not met. [`ITEM`] stands for the offending item or number.
     pub text: Text,
-    /// It applies only to the run without faults.
-    pub without_faults: bool,
+    /// It does not apply to a run with one of these.
+    pub without_faults: Vec<ExerciseFault>,
+    /// It does not apply if the program has ended with an error.
+    pub unless_error: bool,
 }
 
 pub(crate) const ITEM: &str = "{item}";
@@ -98,6 +157,17 @@ pub(crate) enum Condition {
     UnhandledAtMost(usize),
     /// At some time a process handles this many records at once.
     ParallelAtLeast(usize),
+    /// The table has one row with this key, and it has this value.
+    Row {
+        table: String,
+        key: String,
+        value: String,
+    },
+    /// Each record of `topic` has the value, the key and at least the headers of a record of `from`.
+    Copies {
+        topic: String,
+        from: String,
+    },
 }
 
 /// Strings from any of these sources, one after the other.

@@ -10,9 +10,9 @@ impl ExerciseFault {
     /// The requests at which it is injected.
     pub fn apis(self) -> &'static [ApiKey] {
         match self {
-            Self::Crash | Self::LostResponse | Self::Rebalance => &WRITES,
+            Self::Crash | Self::LostResponse | Self::Rebalance | Self::Shutdown | Self::Slow | Self::Pause => &WRITES,
             Self::RetriableError | Self::Reject | Self::Outage | Self::Failover => &[ApiKey::PRODUCE],
-            Self::Hang => &[],
+            Self::Hang | Self::Throw => &[],
         }
     }
 }

@@ -20,7 +20,7 @@ use crate::script::program::{ConsumerCall, StatementKind};
 const MAGIC: &[u8; 8] = b"STEPLOG\0";
 
 /// Increase this whenever the serialized form of [`Lesson`], or of a type in it, changes after a release.
-const FORMAT_VERSION: u16 = 4;
+const FORMAT_VERSION: u16 = 5;
 
 /// Everything in one `experiment.toml`. A file without knobs has one variant.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

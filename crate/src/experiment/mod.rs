@@ -45,7 +45,8 @@ pub use self::{
 pub use self::{
     config::ClientConfig,
     control::{
-        Acknowledgement, ClientCommand, Control, ControlError, NodeCommand, Signal, Stream, Target, TransactionControl,
+        Acknowledgement, ClientCommand, Control, ControlError, JavaFault, NodeCommand, Signal, Stream, Target,
+        TransactionControl,
     },
     fault::*,
     lesson::{

@@ -27,7 +27,7 @@ pub(crate) use self::driver::{CompileError, Library};
 pub(crate) use self::fragment::Context;
 pub use self::machine::Location;
 pub(crate) use self::machine::{Caller, Clock, Data, Exit, Host, Machine, Stream, ThreadState};
-pub(crate) use self::syntax::Outline;
+pub(crate) use self::syntax::{Outline, erase_members};
 
 /// The library's own package, which programs cannot use.
 const INTERNAL_PACKAGE: &str = "steplog";

@@ -5,7 +5,9 @@ use super::scenario::{Scenario, Setting};
 use crate::config::{BROKER_KEYS, BrokerConfigs, ConfigError, check_broker_change, check_topic_configs};
 use crate::console::{Check, Console};
 use crate::controller::check_topic_name;
-use crate::experiment::{ADMIN, Acknowledgement, Client, ClientKind, Control, ServerNode, Target, TransactionControl};
+use crate::experiment::{
+    ADMIN, Acknowledgement, Client, ClientKind, Control, JavaFault, ServerNode, Target, TransactionControl,
+};
 use crate::java::Source;
 use crate::message::{Argument, Message, message};
 use crate::ordered::BTreeMap;
@@ -177,6 +179,12 @@ impl<'a> Checks<'a> {
             Control::RunJava { name, files } => self.check_java(name, files),
             Control::AddInstance { name, of } => {
                 self.check_new_client(&self.scenario.instance_of(of, name)?.0.before_run(true))
+            }
+            Control::Java { name, fault } => {
+                let client = self.scenario.client_named(name)?;
+                ensure(self.scenario.experiment().java_program(name).is_some(), || message!("control-not-java", name))?;
+                let applies = *fault == JavaFault::Jitter || self.scenario.programs.lifecycle(client).is_running;
+                ensure(applies, || message!("control-restart-first", name))
             }
             Control::Console { terminal, line } => check_line(console, *terminal, line),
             Control::Signal { terminal, .. } => check_line(console, *terminal, ""),

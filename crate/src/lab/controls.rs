@@ -9,12 +9,15 @@ use super::checks::Checks;
 use super::cluster::Cluster;
 use super::scenario::{Scenario, Setting};
 use crate::console::{Check, Console};
-use crate::experiment::{ADMIN, Acknowledgement, CONTROL_TOKEN, Client, ClientKind, Control, Stream, Target};
+use crate::experiment::{
+    ADMIN, Acknowledgement, CONTROL_TOKEN, Client, ClientKind, Control, JavaFault, Stream, Target,
+};
 use crate::java::Source;
 use crate::node::{AdminCommand, Command, ConfigResource, Duration, EventId, Instant, NewTopic, ProducerRecord};
 use crate::ordered::BTreeMap;
 use crate::runner::Order;
 use crate::script::program::{JavaProgram, Program};
+use crate::sim::Fault;
 
 impl Target {
     pub(crate) fn includes_node(&self, node: i32) -> bool {
@@ -140,6 +143,7 @@ impl Execution<'_> {
                 let (client, program) = self.scenario.instance_of(&of, &name)?;
                 self.add_client(client, Some(program.into_program(&name)))?;
             }
+            Control::Java { name, fault } => self.inject_into_java(self.scenario.client_named(&name)?, fault),
             // `Lab::act` has done it.
             Control::StopScenario => {}
         }
@@ -180,6 +184,19 @@ impl Execution<'_> {
         experiment.programs.iter_mut().filter(|old| old.client == name).for_each(|old| *old = program.clone());
         self.scenario.programs.start_replacement(index, self.action, self.orders);
         Ok(())
+    }
+
+    fn inject_into_java(&mut self, owner: usize, fault: JavaFault) {
+        let Scenario { programs, cluster, .. } = self.scenario;
+        programs.inject(owner, fault);
+        let of_client = match fault {
+            JavaFault::Pause => Fault::Stop,
+            JavaFault::Resume => Fault::Continue,
+            JavaFault::Throw | JavaFault::Jitter => return,
+        };
+        for client in programs.clients_of(owner).filter(|client| !programs.is_down(*client)) {
+            cluster.inject(of_client(cluster.clients()[client]), self.event);
+        }
     }
 
     /// The new program has the same steps, so it continues where the old one was.

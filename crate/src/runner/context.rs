@@ -162,6 +162,12 @@ impl<'a> Context<'a> {
         Database::new(&mut self.processes[self.client].database, self.recorder)
     }
 
+    /// Whether the open transaction of another process has written the row.
+    pub fn is_row_locked(&self, table: &str, key: &str) -> bool {
+        let others = self.processes.iter().enumerate().filter(|(client, _)| *client != self.client);
+        others.flat_map(|(_, other)| other.database.uncommitted_writes()).any(|it| it.table == table && it.key == key)
+    }
+
     pub fn workers(&mut self) -> &mut WorkerPool {
         &mut self.processes[self.client].workers
     }

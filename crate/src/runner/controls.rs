@@ -7,7 +7,7 @@ use super::client_faults::ClientFaults;
 use super::direct::{Completion, DirectControl};
 use super::process::Process;
 use super::{Order, Programs, client_name};
-use crate::experiment::{ClientCommand, Experiment, Stream, Topic, TransactionControl};
+use crate::experiment::{ClientCommand, Experiment, JavaFault, Stream, Topic, TransactionControl};
 use crate::message::Message;
 use crate::node::{AdminCommand, CallId, Command, Duration, Instant, NewTopic, Reply};
 
@@ -138,6 +138,12 @@ impl Programs {
 
     pub(crate) fn set_processing_time(&mut self, client: usize, time: Duration) {
         self.processes[client].direct.set_processing_time(time);
+    }
+
+    pub(crate) fn inject(&mut self, client: usize, fault: JavaFault) {
+        if let Some(program) = &mut self.programs[client] {
+            program.inject(fault);
+        }
     }
 
     /// A producer named by `use` is in the same process as its consumer, so a command affects both.

@@ -35,7 +35,7 @@ pub use self::database::DatabaseWrite;
 use self::direct::Actions;
 use self::faults::{FaultSchedule, RunState};
 pub(crate) use self::faults::{FaultStep, FaultStepKind, ProcessIds};
-pub(crate) use self::java::{HOOKS_MAX, JavaSetup, Operation};
+pub(crate) use self::java::{ClientCall, Effect, HOOKS_MAX, JavaSetup, Operation};
 use self::limits::{ITEM_BYTES, Limits, Usage};
 use self::process::{Process, Processes};
 pub use self::processed::ProcessedRecord;
@@ -353,6 +353,10 @@ impl Programs {
     /// program has created.
     pub fn owner_of(&self, client: usize) -> usize {
         self.processes.owner_of(client)
+    }
+
+    pub(crate) fn clients_of(&self, owner: usize) -> impl Iterator<Item = usize> + Clone {
+        (0..self.programs.len()).filter(move |client| self.owner_of(*client) == owner)
     }
 
     /// Whether its program is declared to process records, or a reader's edit of it does.

@@ -5,7 +5,7 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 
 use super::context::Context;
 use super::recorder::ProgramNote;
-use crate::experiment::{Experiment, Stream};
+use crate::experiment::{Experiment, JavaFault, Stream};
 use crate::java::{self, Location, Source, ThreadState};
 use crate::message::Message;
 use crate::node::{CallId, Duration, Instant, Reply};
@@ -35,6 +35,8 @@ pub(super) trait Program: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
     fn interrupt(&mut self, _cx: &mut Context<'_>) -> bool {
         false
     }
+
+    fn inject(&mut self, _fault: JavaFault) {}
 
     /// Abandons the current statement. If the program is resumed again, it starts from its first line. Returns what
     /// stepping must know of that.
@@ -110,6 +112,8 @@ pub(crate) struct Lifecycle<'a> {
     pub is_running: bool,
     /// It is running its shutdown hooks.
     pub is_interrupted: bool,
+    /// It has run its own code in a thread other than `main`.
+    pub is_threaded: bool,
     /// `None` while it runs, or waits for its start.
     pub ending: Option<&'a Ending>,
     /// Why it last exited with an error, even if it has restarted since.

@@ -3,9 +3,10 @@
 use serde::Serialize;
 
 use super::Session;
-use crate::checker::{CheckError, Checker};
+use crate::checker::{CheckError, Checker, checked_with};
 use crate::experiment::Text;
 use crate::history::action::{Entry, UserAction};
+use crate::message::Message;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -14,6 +15,9 @@ pub struct ExerciseView {
     /// The name of the program that the reader edits.
     pub program: String,
     pub task: Text,
+    /// The faults and the data sets.
+    #[serde(rename = "checkedWith")]
+    checked_with: Message,
     pub hints: Vec<Text>,
     pub starter: String,
     /// Java that passes. May be empty.
@@ -28,7 +32,8 @@ impl Session {
         let starter = self.variant().experiment.java_program(&exercise.client)?.files.first()?.text.clone();
         let (task, hints, solution, explanation) =
             (exercise.task, exercise.hints, exercise.solution, exercise.explanation);
-        Some(ExerciseView { program: exercise.client, task, hints, starter, solution, explanation })
+        let checked_with = checked_with(&self.lesson.data_sets(self.variant()));
+        Some(ExerciseView { program: exercise.client, task, checked_with, hints, starter, solution, explanation })
     }
 
     /// The actions of a share link that runs a program's new text from the start, with the current knobs.
@@ -40,8 +45,8 @@ impl Session {
     /// With the session's seed, or the run that it shows for a failure would be another one.
     #[cfg_attr(not(target_arch = "wasm32"), allow(dead_code))]
     pub(crate) fn checker(&self, text: &str) -> Result<Checker, CheckError> {
-        let mut variant = self.variant().clone();
-        variant.experiment.seed = self.seed.unwrap_or(variant.experiment.seed);
-        Checker::new(&variant, text)
+        let mut data_sets = self.lesson.data_sets(self.variant());
+        data_sets.iter_mut().for_each(|it| it.experiment.seed = self.seed.unwrap_or(it.experiment.seed));
+        Checker::new(data_sets, text)
     }
 }

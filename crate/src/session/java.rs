@@ -98,7 +98,7 @@ impl Session {
         let Some(java) = programs.inspect(index, with_threads) else { return Ok(None) };
         let lifecycle = programs.lifecycle(index);
         let observer = Observer::new(run.snapshot());
-        let own = (0..clients.len()).filter(|client| programs.owner_of(*client) == index);
+        let own = programs.clients_of(index);
         let printed = |(stream, text): (_, &str)| PrintedLine { text: text.into(), is_error: stream == Stream::Error };
         let starts_it = |placement: &Placement| {
             let Placement::Named(Entry { action: UserAction::Control(control), .. }) = placement else { return false };

@@ -71,13 +71,13 @@ impl Journal {
 
     /// Keeps the settings that are still valid, except for keys that the knob itself changes.
     pub fn with_knob(&self, lesson: &Lesson, name: String, value: String) -> Result<Journal, UnknownChoice> {
-        let mut knobs = self.knobs.clone();
+        let (mut knobs, is_data_set) = (self.knobs.clone(), self.variant(lesson).selects_data_set(&name));
         knobs.insert(name, value);
         let mut journal = Journal::new(lesson, &knobs)?;
         let (old, new) = (&self.variant(lesson).experiment, &journal.variant(lesson).experiment);
         let value_in = |experiment, setting: &InitialSetting| config(experiment, &setting.target)?.get(&setting.key);
         // A knob may choose another program, which the reader's would hide.
-        let is_same = |client: &str| old.java_program(client) == new.java_program(client);
+        let is_same = |client: &str| is_data_set || old.java_program(client) == new.java_program(client);
         journal.programs = self.programs.iter().filter(|(client, _)| is_same(client)).cloned().collect();
         let mut kept = self.settings.clone();
         kept.retain(|setting| value_in(old, setting) == value_in(new, setting));

@@ -3,6 +3,7 @@
 use super::ProcessId;
 use super::fault::Fault;
 use super::frame_fault::{FrameAction, WriteId};
+use super::link::peer_of;
 use super::trace::{Cause, Event, EventKind, LostIn, LostWhy};
 use crate::disk::Slice;
 use crate::node::{Address, ConnId, EffectKind, EventId, Input, Instant, OpenedBy};
@@ -252,7 +253,7 @@ impl Frames {
     fn sent(&mut self, write: Cause, from: ProcessId, conn: ConnId, chunks: &[Slice], at: Instant) {
         let Some(wire) = self.wires.get(&(conn.0 / 2)) else { return };
         // Connection n has the ids 2n (connecting end) and 2n + 1 (accepting end).
-        let peer = ConnId(conn.0 ^ 1);
+        let peer = peer_of(conn);
         let opened_here = conn.0.is_multiple_of(2);
         let to = if opened_here { wire.acceptor } else { Some(wire.opener) };
         let Some(to) = to else { return };

@@ -267,6 +267,11 @@ pub(super) fn conn_of(connection: u64, side: usize) -> ConnId {
     ConnId(connection * 2 + side as u64)
 }
 
+/// The other end of a connection.
+pub(crate) fn peer_of(conn: ConnId) -> ConnId {
+    ConnId(conn.0 ^ 1)
+}
+
 pub(super) fn split(conn: ConnId) -> (u64, usize) {
     (conn.0 / 2, usize::from(conn.0 % 2 == 1))
 }

@@ -46,6 +46,7 @@ mod trap;
 mod verb;
 mod world;
 
+pub(crate) use link::peer_of;
 pub use trace::{NoTrace, Trace};
 
 #[doc(hidden)]

@@ -7,7 +7,7 @@ use wasm_bindgen::prelude::*;
 
 use super::{Knobs, Result, to_js};
 use crate::commands::explanation::explain;
-use crate::commands::grade::Grade;
+use crate::commands::grade::{Grade, Submission};
 use crate::commands::java_run::{Conclusion, JavaOptions, JavaRun, check_arguments, compile_files, is_java_file};
 use crate::commands::listing::{Listing, default_entry, is_path};
 use crate::commands::new_lesson::NewLesson;
@@ -127,22 +127,37 @@ pub fn explain_command(
     })
 }
 
-/// `file` is a path and its text. Without one, it prints the starter or the solution.
+#[derive(Deserialize, Tsify)]
+pub struct GradedFiles {
+    /// The files and folders of the command line.
+    arguments: Vec<String>,
+    /// The path of each file, whether it could be read, and its text or else the error.
+    files: Vec<(String, bool, String)>,
+}
+
+/// Without files or folders, it prints the starter or the solution.
 #[wasm_bindgen(js_name = gradeCommand)]
 pub fn grade_command(
     compiled: &[u8],
     knobs: Ts<Knobs>,
-    file: Vec<String>,
+    files: Ts<GradedFiles>,
     is_solution: bool,
     json: bool,
     lang: &str,
 ) -> Result<Ts<CommandOutput>> {
     let (lesson, language) = (Lesson::from_bytes(compiled)?, language(lang));
-    let grade = chosen_variant(&lesson, &knobs.to_rust()?, language).map(|variant| Grade { variant, json, language });
-    output_to_js(match (grade, file.as_slice()) {
-        (Err(error), _) => error,
-        (Ok(grade), [path, text]) => grade.check(path, text),
-        (Ok(grade), _) => grade.listing(is_solution),
+    let grade = chosen_variant(&lesson, &knobs.to_rust()?, language).map(|variant| Grade {
+        lesson: &lesson,
+        variant,
+        json,
+        language,
+    });
+    let GradedFiles { arguments, files } = files.to_rust()?;
+    let submission = |(path, is_read, text)| Submission { path, text: if is_read { Ok(text) } else { Err(text) } };
+    output_to_js(match grade {
+        Err(error) => error,
+        Ok(grade) if arguments.is_empty() => grade.listing(is_solution),
+        Ok(grade) => grade.check(&arguments, &Vec::from_iter(files.into_iter().map(submission))),
     })
 }
 

@@ -31,7 +31,7 @@ pub struct Checker(checker::Checker);
 pub struct CheckProgress {
     /// How many runs have passed.
     runs: usize,
-    /// How many there may be. It is 1 until the first has passed.
+    /// How many there may be.
     total: usize,
     #[serde(skip_serializing_if = "Option::is_none")]
     verdict: Option<Verdict>,

@@ -4,8 +4,7 @@ while (running) {
     for (var record : consumer.poll(Duration.ofMillis(200))) {
         String id = record.partition() + "@" + record.offset();
         db.begin();
-        if (!db.contains("processed", id)) {
-            db.insert("processed", id, "done");
+        if (db.insertIfAbsent("processed", id, "done")) {
             db.insert("bills", record.value(), "charged");
         }
         db.commit();

@@ -1,5 +1,5 @@
 // Loses nothing, but every restart bills all orders again.
-// Problem: never commits an offset past order-\d
+// Problem: is not past order-\d
 // Faults: none
 while (running) {
     for (var record : consumer.poll(Duration.ofMillis(200))) {

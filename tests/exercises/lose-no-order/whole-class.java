@@ -4,7 +4,11 @@ import java.time.Duration;
 
 public class Billing {
     public static void main(String[] args) throws Exception {
-        var done = new ExecutorCompletionService<Boolean>(Executors.newSingleThreadExecutor());
+        var done = new ExecutorCompletionService<Boolean>(Executors.newSingleThreadExecutor(task -> {
+            var thread = new Thread(task);
+            thread.setDaemon(true);
+            return thread;
+        }));
         while (running) {
             var records = consumer.poll(Duration.ofMillis(500));
             for (var record : records) {
@@ -14,7 +18,7 @@ public class Billing {
                 } catch (TimeoutException e) {
                     // It is still running.
                 }
-                done.take();
+                done.take().get();
             }
             if (!records.isEmpty()) consumer.commitSync();
         }

@@ -1,16 +1,19 @@
-// Reads strings and parses them itself, so poll() never throws.
+// Reads bytes and parses them itself, so poll() never throws.
 // Passes.
-props.put("value.deserializer", StringDeserializer.class.getName());
-consumer.subscribe(List.of("orders"));
 var parser = new OrderDeserializer();
-while (running) {
-    for (var record : consumer.poll(Duration.ofMillis(200))) {
-        try {
-            parser.deserialize(record.topic(), record.value().getBytes(StandardCharsets.UTF_8));
-            handle(record);
-        } catch (SerializationException e) {
-            producer.send(new ProducerRecord<>("dead-letters", record.key(), record.value())).get();
+try (var in = new KafkaConsumer<>(props, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+     var out = new KafkaProducer<>(props, new ByteArraySerializer(), new ByteArraySerializer())) {
+    in.subscribe(List.of("orders"));
+    while (running) {
+        for (var raw : in.poll(Duration.ofMillis(200))) {
+            try {
+                String order = parser.deserialize(raw.topic(), raw.value());
+                handle(new ConsumerRecord<>(raw.topic(), raw.partition(), raw.offset(), raw.key(), order));
+            } catch (SerializationException e) {
+                raw.headers().add("error", e.getMessage().getBytes(StandardCharsets.UTF_8));
+                out.send(new ProducerRecord<>("dead-letters", null, raw.key(), raw.value(), raw.headers())).get();
+            }
         }
+        in.commitSync();
     }
-    consumer.commitSync();
 }

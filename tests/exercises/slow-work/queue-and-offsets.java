@@ -2,19 +2,22 @@
 // Passes.
 var worker = Executors.newSingleThreadExecutor();
 Deque<CompletableFuture<ConsumerRecord<String, String>>> pending = new ArrayDeque<>();
-while (running) {
-    for (var record : consumer.poll(Duration.ofMillis(100))) {
-        pending.add(CompletableFuture.supplyAsync(() -> {
-            handle(record);
-            return record;
-        }, worker));
+try {
+    while (running) {
+        for (var record : consumer.poll(Duration.ofMillis(100))) {
+            pending.add(CompletableFuture.supplyAsync(() -> {
+                handle(record);
+                return record;
+            }, worker));
+        }
+        while (!pending.isEmpty() && pending.peek().isDone()) {
+            var done = pending.remove().join();
+            var partition = new TopicPartition(done.topic(), done.partition());
+            consumer.commitSync(Map.of(partition, new OffsetAndMetadata(done.offset() + 1)));
+        }
+        if (pending.size() > 2) consumer.pause(consumer.assignment());
+        else consumer.resume(consumer.paused());
     }
-    while (!pending.isEmpty() && pending.peek().isDone()) {
-        var done = pending.remove().join();
-        var partition = new TopicPartition(done.topic(), done.partition());
-        consumer.commitSync(Map.of(partition, new OffsetAndMetadata(done.offset() + 1)));
-    }
-    if (pending.size() > 2) consumer.pause(consumer.assignment());
-    else consumer.resume(consumer.paused());
+} finally {
+    worker.shutdownNow();
 }
-worker.shutdown();

@@ -1,11 +1,12 @@
-// Reads an author's experiment file, as the native command does.
+// Reads an experiment file or a Java file, as the native command does.
 
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, parse, resolve } from "node:path";
 
 import { messageOf } from "../error-message.js";
+import type { Language } from "../messages/language.js";
 import { UsageError } from "./command.js";
-import type { CommandMessages } from "./messages.js";
+import { type CommandMessages, commandMessages } from "./messages.js";
 
 const FILE_MIB_MAX = 4;
 
@@ -20,7 +21,28 @@ export function experimentName(file: string): string {
 }
 
 /** UTF-8, or UTF-16 with a byte order mark, which Windows tools write. */
-export function readExperiment(file: string): string {
+function decodeUnicode(bytes: Buffer): string {
+  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
+  return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+}
+
+export const readExperiment = (file: string): string => read(file, decodeUnicode);
+
+/** It may also be in GBK, the default of Java 17 on Chinese Windows. A warning then says so. */
+export function readJava(file: string, language: Language): string {
+  return read(file, (bytes) => {
+    try {
+      return decodeUnicode(bytes);
+    } catch {
+      // GB 18030 includes GBK. Node's own "gbk" accepts invalid bytes.
+      const [text, say] = [new TextDecoder("gb18030", { fatal: true }).decode(bytes), commandMessages[language]];
+      console.error(`steplog: ${say.warning(say.readAsGbk(file))}`);
+      return text;
+    }
+  });
+}
+
+function read(file: string, decode: (bytes: Buffer) => string): string {
   const unreadable = (why: (say: CommandMessages) => string): UsageError =>
     new UsageError((say) => say.unreadable(file, why(say)));
   if (!existsSync(file)) throw unreadable((say) => say.noSuchFile);
@@ -28,9 +50,7 @@ export function readExperiment(file: string): string {
   if (!stats.isFile()) throw unreadable((say) => say.notRegularFile);
   if (stats.size > FILE_MIB_MAX << 20) throw unreadable((say) => say.tooLarge(FILE_MIB_MAX));
   try {
-    const bytes = readFileSync(file);
-    const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    return decode(readFileSync(file));
   } catch (error) {
     throw unreadable((say) => (error instanceof TypeError ? say.notUtf8 : messageOf(error)));
   }

@@ -7,7 +7,7 @@ import { loadEngine } from "../engine/node.js";
 import { messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
 import { UsageError } from "./command.js";
-import { readExperiment } from "./experiment-file.js";
+import { readJava } from "./experiment-file.js";
 import { loadJava } from "./experiment.js";
 import { printOutput } from "./output.js";
 
@@ -33,7 +33,7 @@ export function runJava(paths: string[], { seed, lang, others, ...cluster }: Jav
     throw new UsageError((_, language) => messageOf(error, language));
   }
   loadJava();
-  const files = paths.map((path): [string, string] => [path, readExperiment(path)]);
+  const files = paths.map((path): [string, string] => [path, readJava(path, lang)]);
   return printOutput(runJavaCommand({ files, ...cluster }, seed, lang, print));
 }
 

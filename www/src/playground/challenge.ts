@@ -108,6 +108,10 @@ export const challengeStyles = css`
     flex-basis: 320px;
     font-weight: 600;
   }
+  .challenge small {
+    font-size: 12px;
+    font-weight: 400;
+  }
   .challenge.open [role="status"] {
     padding: 0;
   }

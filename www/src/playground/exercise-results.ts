@@ -56,6 +56,9 @@ export function verdictView(
       <span>${isEdited ? text.edited : summary[language]}</span>
     </p>
     ${failure.exception ? html`<pre>${failure.exception[language]}</pre>` : nothing}
+    <ol>
+      ${failure.history.map((sentence) => html`<li>${withInlineCode(sentence[language])}</li>`)}
+    </ol>
   </div>`;
 }
 
@@ -95,6 +98,11 @@ export const exerciseStyles = css`
   }
   :is(.verdict, .solution) p {
     margin: 2px 0;
+  }
+  .verdict ol {
+    margin: 0;
+    padding-inline-start: 24px;
+    font-size: 12px;
   }
   .verdict span {
     margin-inline-start: 6px;

@@ -91,7 +91,7 @@ export class Exercise {
   }
 
   banner(language: Language): TemplateResult {
-    const [text, { task, hints, solution }] = [exerciseMessages[language], this.view];
+    const [text, { task, checkedWith, hints, solution }] = [exerciseMessages[language], this.view];
     const changes = (change: () => void) => (): void => {
       change();
       this.#listener.changed();
@@ -99,7 +99,7 @@ export class Exercise {
     const hasNext = this.#hints > 0 && this.#hints < hints.length;
     const hint = hints[this.#hints - 1];
     return html`<div class="challenge">
-      <p class="task">${withInlineCode(task[language])}</p>
+      <p class="task">${withInlineCode(task[language])} <small>${checkedWith[language]}</small></p>
       <span class="challenge-buttons">
         ${
           hints.length > 0

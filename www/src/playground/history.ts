@@ -59,6 +59,8 @@ export function actionText(action: UserAction, labelOf: LabelOf, language: Langu
       return of(labelOf(action.name), javaMessages[language].run);
     case "add-instance":
       return of(labelOf(action.of), javaMessages[language].instance(action.name));
+    case "java":
+      return of(labelOf(action.name), javaMessages[language].faults[action.fault]);
     case "console":
       return `$ ${action.line}`;
     case "signal":

@@ -10,10 +10,16 @@ static final class DemoDatabase {
     void insert(String table, String key, String value) { write(table, key, Objects.requireNonNull(value)); }
     void put(String table, String key, String value) { insert(table, key, value); }
     void delete(String table, String key) { write(table, key, null); }
-    synchronized boolean insertIfAbsent(String table, String key, String value) {
-        if (contains(table, key)) return false;
-        insert(table, key, value);
+    boolean insertIfAbsent(String table, String key, String value) { return compareAndSet(table, key, null, value); }
+    synchronized boolean compareAndSet(String table, String key, String expected, String value) {
+        if (!Objects.equals(get(table, key), expected)) return false;
+        put(table, key, value);
         return true;
+    }
+    synchronized long add(String table, String key, long amount) {
+        long sum = Math.addExact(Long.parseLong(rows(table).getOrDefault(key, "0")), amount);
+        put(table, key, Long.toString(sum));
+        return sum;
     }
     String get(String table, String key) { return rows(table).get(key); }
     boolean contains(String table, String key) { return rows(table).containsKey(key); }

@@ -6,6 +6,7 @@ use crate::java::{Context, Outline};
 use crate::ordered::BTreeMap;
 use crate::script::program::string_literal;
 
+const PROPERTIES_METHOD: &str = "customaryProperties";
 /// Without its end.
 const PROPERTIES: &str = r#"static Properties customaryProperties() {
     Properties props = new Properties();
@@ -80,7 +81,7 @@ pub(super) fn customs(
 ) -> Context {
     // A whole class gets the supplied names only if it has effects, which it cannot declare itself.
     let is_effect = |name| fragment.needs(name) && !all.iter().any(|other| other.declares(name));
-    let is_fragment = fragment.is_fragment() || is_effect("handle") || is_effect("db");
+    let is_fragment = fragment.is_fragment() || ["handle", "db", PROPERTIES_METHOD].into_iter().any(is_effect);
     let mut context = Context { is_fragment, preferred: preferred(fragment), ..Context::default() };
     if !is_fragment {
         return context;
@@ -88,15 +89,16 @@ pub(super) fn customs(
     if fragment.needs("props") {
         context.members.push("static Properties props = customaryProperties();".to_owned());
     }
-    // If it creates a client itself, its `props` are for that.
-    let has_own_client = ["KafkaProducer", "KafkaConsumer"].iter().any(|class| fragment.has(&["new", class]));
+    // If it creates a client itself, the `props` that it declares are for that.
+    let creates = |class| fragment.has(&["new", class]);
+    let has_own_props = fragment.declares("props") && (creates("KafkaProducer") || creates("KafkaConsumer"));
     for client in [producer(fragment, config), consumer(fragment, config)] {
         let Client { class, name, .. } = client;
         if !fragment.needs(name) {
             continue;
         }
         let declaration = |changes| format!("{class}<String, String> {name} = customary{class}({changes})");
-        let takes_props = !has_own_client && fragment.prepares("props", name);
+        let takes_props = !has_own_props && !creates(class) && fragment.prepares("props", name);
         let removes_keys = takes_props && fragment.needs("props") && fragment.has(&["props", ".", "remove"]);
         context.members.push(client.factory(if removes_keys { "new Properties()" } else { "customaryProperties()" }));
         if takes_props {
@@ -110,9 +112,8 @@ pub(super) fn customs(
             context.resources.push(name);
         }
     }
-    if !context.members.is_empty() {
-        let settings: String = config.iter().map(|(key, value)| put("props", key, value)).collect();
-        context.members.push(format!("{PROPERTIES}{settings}    return props;\n}}"));
+    if !context.members.is_empty() || fragment.needs(PROPERTIES_METHOD) {
+        context.members.push(properties(config));
         takes_config.set(true);
     }
     for name in ["log", "logger"].into_iter().filter(|name| fragment.needs(name)) {
@@ -134,6 +135,16 @@ pub(super) fn customs(
             .push(if runtime == Runtime::Interpreter { DATABASE } else { JVM_DATABASE.trim_end() }.to_owned());
     }
     context
+}
+
+fn properties(config: &Config) -> String {
+    let settings: String = config.iter().map(|(key, value)| put("props", key, value)).collect();
+    format!("{PROPERTIES}{settings}    return props;\n}}")
+}
+
+/// The members of a file for a JVM that stand in for what an experiment supplies.
+pub(super) fn jvm_stand_ins(config: &Config) -> String {
+    [JVM_HANDLE, JVM_DATABASE, &properties(config), &properties(&Config::new())].join("\n")
 }
 
 struct Client {

@@ -8,7 +8,7 @@ use self::compiler::at_start;
 pub(crate) use self::compiler::library_classes;
 pub(crate) use self::compiler::{Compilation, compile, completions, executable, jvm_files};
 use super::{Client, Experiment};
-use crate::java::{CompileError, Source};
+use crate::java::{CompileError, Source, erase_members};
 use crate::message::message;
 use crate::ordered::BTreeMap;
 use crate::script::QueryKind;
@@ -51,6 +51,14 @@ impl Experiment {
     pub(crate) fn jvm_files(&self, client: &str) -> Option<Vec<Source>> {
         let program = self.java_program(client)?;
         Some(jvm_files(&program.files, &program.with_fixed(&self.java_config(client))))
+    }
+
+    /// Removes from a file for a JVM the unchanged copies of `handle`, `db`, the settings and the set-up of a client, so
+    /// that a run can supply its own.
+    pub(crate) fn without_jvm_stand_ins(&self, client: &str, text: &str) -> String {
+        let Some(program) = self.java_program(client) else { return text.to_owned() };
+        let stand_ins = customs::jvm_stand_ins(&program.with_fixed(&self.java_config(client)));
+        erase_members(&erase_members(text, &stand_ins), &program.files[0].setup)
     }
 
     /// The Java program that creates a declared client.

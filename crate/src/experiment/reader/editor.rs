@@ -75,8 +75,11 @@ const TABLES: [(&str, &str); 27] = [
     ("step.frame", "api direction client node fields"),
     ("step.question", "text answer choices"),
     ("challenge", "task hint explanation goal failed timed solution"),
-    ("exercise", "client task hints faults solution explanation requirement"),
-    ("exercise.requirement", "kind text items in topic group within max min without_faults only"),
+    ("exercise", "client task hints faults data_sets solution explanation requirement"),
+    (
+        "exercise.requirement",
+        "kind text items in topic group within max min table key value from without_faults unless_error only",
+    ),
     ("exercise.requirement.items", ITEM_SOURCES),
     ("exercise.requirement.in", ITEM_SOURCES),
     ("console", "commands files"),

@@ -3,26 +3,36 @@
 use super::scenario::both;
 use super::section::{Section, translations, trimmed};
 use super::source::{At, Read, Source};
-use crate::experiment::Experiment;
 use crate::experiment::exercise::{Condition, Exercise, ExerciseFault, ITEM, Items, Requirement};
+use crate::experiment::{Experiment, Knob};
 use crate::java::CompileError;
 use crate::message::{Message, message};
 use crate::script::syntax::ParseError;
 
 type ReadCondition = fn(&mut Section<'_>, &Experiment) -> Read<Condition>;
 
-const KINDS: [(&str, ReadCondition); 8] = [
+const KINDS: [(&str, ReadCondition); 10] = [
     ("all-in", |of, run| Ok(Condition::AllIn { items: items(of, "items", run)?, within: items(of, "in", run)? })),
     ("none-in", |of, run| Ok(Condition::NoneIn { items: items(of, "items", run)?, within: items(of, "in", run)? })),
     ("no-duplicates", |of, run| items(of, "items", run).map(Condition::NoDuplicates)),
-    ("in-order", |of, run| Ok(Condition::InOrder { items: items(of, "items", run)?, topic: topic(of, run)? })),
-    ("committed", |of, run| Ok(Condition::Committed { group: of.text("group")?.value.into(), topic: topic(of, run)? })),
+    ("in-order", |of, run| Ok(Condition::InOrder { items: items(of, "items", run)?, topic: topic(of, "topic", run)? })),
+    ("committed", |of, run| {
+        Ok(Condition::Committed { group: of.text("group")?.value.into(), topic: topic(of, "topic", run)? })
+    }),
     ("polls", |of, _| Ok(Condition::PollsWithin(of.duration("within", None)?.value))),
     ("unhandled", |of, _| Ok(Condition::UnhandledAtMost(of.int("max", None)?.value))),
     ("parallel", |of, _| Ok(Condition::ParallelAtLeast(of.int("min", None)?.value))),
+    ("row", |of, run| {
+        Ok(Condition::Row {
+            table: table(of, "table", run)?,
+            key: of.text("key")?.value.into(),
+            value: of.text("value")?.value.into(),
+        })
+    }),
+    ("copies", |of, run| Ok(Condition::Copies { topic: topic(of, "topic", run)?, from: topic(of, "from", run)? })),
 ];
 
-pub(super) fn read(mut section: Section<'_>, experiment: &Experiment) -> Read<Exercise> {
+pub(super) fn read(mut section: Section<'_>, experiment: &Experiment, knobs: &[Knob]) -> Read<Exercise> {
     let source = section.source;
     let java = experiment.programs.iter().filter(|program| program.source().java().is_some());
     let client = one_of(&mut section, "client", java.map(|program| program.client.as_str()), |name| {
@@ -55,6 +65,11 @@ pub(super) fn read(mut section: Section<'_>, experiment: &Experiment) -> Read<Ex
         solution: solution.map_or("", |text| text.value).to_owned(),
         explanation: section.optional("explanation", Section::localized)?.unwrap_or_else(|| both("")),
         faults,
+        data_sets: section.optional("data_sets", |section, key| {
+            one_of(section, key, knobs.iter().map(|knob| knob.name.as_str()), |name| {
+                message!("file-undeclared-knob", name)
+            })
+        })?,
         requirements: requirements.into_iter().filter_map(|one| source.recover(requirement(one, experiment))).collect(),
     };
     section.finish();
@@ -77,12 +92,17 @@ fn unknown_placeholder(text: &str) -> Option<&str> {
 
 fn requirement(mut section: Section<'_>, experiment: &Experiment) -> Read<Requirement> {
     let condition = section.word("kind", &KINDS)?(&mut section, experiment)?;
-    let (text, without_faults) = (section.localized("text")?, section.truth("without_faults", false)?);
+    let (text, unless_error) = (section.localized("text")?, section.truth("unless_error", false)?);
+    let without_faults = match section.value("without_faults").map(|value| value.get_ref().as_bool()) {
+        None | Some(Some(false)) => Vec::new(),
+        Some(Some(true)) => ExerciseFault::ALL.map(|(_, fault)| fault).to_vec(),
+        Some(None) => section.words("without_faults", &ExerciseFault::ALL)?,
+    };
     if let Some(found) = unknown_placeholder(&text.en).or_else(|| unknown_placeholder(&text.zh)) {
         section.source.report_at(section.byte_of("text"), message!("file-exercise-placeholder", found, known = ITEM));
     }
     section.finish();
-    Ok(Requirement { condition, text, without_faults })
+    Ok(Requirement { condition, text, without_faults, unless_error })
 }
 
 fn items(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) -> Read<Items> {
@@ -90,12 +110,10 @@ fn items(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) 
         return Err(section.source.error_at(section.byte_of(key), message!("file-exercise-no-items", key)));
     }
     let mut section = section.section(key, &format!("`{key}`"))?;
-    let tables = experiment.programs.iter().flat_map(|program| &program.tables).map(String::as_str);
     let items = Items {
         values: section.optional("values", Section::one_or_more_texts)?.unwrap_or_default(),
-        topic: section.optional("topic", |section, _| topic(section, experiment))?,
-        table: section
-            .optional("table", |of, key| one_of(of, key, tables, |name| message!("file-exercise-table", name)))?,
+        topic: section.optional("topic", |section, key| topic(section, key, experiment))?,
+        table: section.optional("table", |section, key| table(section, key, experiment))?,
         handled: section.truth("handled", false)?,
         acknowledged: section.truth("acknowledged", false)?,
     };
@@ -104,9 +122,14 @@ fn items(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) 
     error.map_or(Ok(items), Err)
 }
 
-fn topic(section: &mut Section<'_>, experiment: &Experiment) -> Read<String> {
+fn table(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) -> Read<String> {
+    let tables = experiment.programs.iter().flat_map(|program| &program.tables).map(String::as_str);
+    one_of(section, key, tables, |name| message!("file-exercise-table", name))
+}
+
+fn topic(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) -> Read<String> {
     let topics = experiment.topics.iter().map(|topic| topic.name.as_str());
-    one_of(section, "topic", topics, |name| message!("file-exercise-topic", name))
+    one_of(section, key, topics, |name| message!("file-exercise-topic", name))
 }
 
 fn one_of<'n>(

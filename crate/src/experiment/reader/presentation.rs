@@ -79,7 +79,7 @@ pub(super) fn read(
     presentation.steps = reader.steps(root.sections("step", "[[step]]"));
     presentation.challenge = root.given("challenge", |root, key| reader.challenge(root.section(key, "[challenge]")?));
     presentation.exercise =
-        root.given("exercise", |root, key| exercise::read(root.section(key, "[exercise]")?, experiment));
+        root.given("exercise", |root, key| exercise::read(root.section(key, "[exercise]")?, experiment, knobs));
     let console = root.given("console", |root, key| console::read(root.section(key, "[console]")?));
     presentation.console = console.unwrap_or_default();
     (presentation, full_size)

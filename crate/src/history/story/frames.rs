@@ -6,7 +6,7 @@ use super::{StoryBuilder, since};
 use crate::disk::Slice;
 use crate::node::{CloseReason, ConnId, EffectKind, Input, OpenedBy};
 use crate::ordered::BTreeMap;
-use crate::sim::{Cause, Event, EventKind, Events, Frame, Frames, Outcome, ProcessId};
+use crate::sim::{Cause, Event, EventKind, Events, Frame, Frames, Outcome, ProcessId, peer_of};
 use crate::wire::frame::without_prefix;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
@@ -219,7 +219,7 @@ impl StoryBuilder {
                 (self.rows.refusers.remove(process)?, *process, NO_CONNECTION, FrameKind::Rst, true)
             }
             EventKind::Handled { process, input: Input::Closed { conn, why }, .. } => {
-                let peer = *self.rows.ends.get(&ConnId(conn.0 ^ 1))?;
+                let peer = *self.rows.ends.get(&peer_of(*conn))?;
                 let reset = *why == CloseReason::Reset;
                 (peer, *process, conn.0 / 2, if reset { FrameKind::Rst } else { FrameKind::Fin }, !reset)
             }

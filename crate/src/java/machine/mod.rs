@@ -28,6 +28,9 @@ const BUSY_INSTRUCTIONS_NOTICED: u64 = 10_000_000;
 const THREADS_MAX: usize = 1_000;
 /// How often a thread stops at a line without waiting in between. Each stop is an event in the trace.
 const STOPS_MAX: u32 = 1_000;
+/// The longest delay of a thread that has just started or waited, and of any other.
+const WAKE_DELAY_US_MAX: u64 = 20_000;
+const LINE_DELAY_US_MAX: u64 = 2_000;
 
 #[derive(Debug, Clone)]
 pub(crate) struct Machine {
@@ -54,6 +57,7 @@ pub(crate) struct Machine {
     stops_at_lines: bool,
     /// The thread that last stopped at a line.
     current: Option<usize>,
+    is_threaded: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -174,6 +178,7 @@ impl Machine {
             exit: None,
             stops_at_lines,
             current: None,
+            is_threaded: false,
             code,
         };
         machine.start(machine.code.start);
@@ -204,6 +209,7 @@ impl Machine {
         if stop.is_some() || (thread.frames.is_empty() && self.current == Some(number)) {
             self.current = stop.map(|_| number);
         }
+        self.is_threaded |= number > 0 && thread.location(&code).is_some();
         self.pinned = (!thread.is_parked && is_atomic).then_some(number);
         self.busy_until_us = end_us;
         self.busy_instructions += instructions;
@@ -218,6 +224,18 @@ impl Machine {
             self.busy_instructions = 0;
         }
         stop
+    }
+
+    /// Keeps the thread that has just stopped at a line from running for a random time.
+    pub fn delay_current_thread(&mut self) {
+        let Some(thread) = self.current.and_then(|number| self.threads.get_mut(number)) else { return };
+        let most = if thread.stops == 1 { WAKE_DELAY_US_MAX } else { LINE_DELAY_US_MAX };
+        thread.runs_at_us = Some(self.busy_until_us + self.rng.below(most));
+    }
+
+    /// Whether a thread other than `main` has been on a line of the program.
+    pub fn is_threaded(&self) -> bool {
+        self.is_threaded
     }
 
     /// `Some` while it has computed for long without waiting.

@@ -1,6 +1,7 @@
 //! Parses Java 17 by recursive descent. It stops at the first error, and limits the depth of the tree.
 
 mod declarations;
+mod erase;
 mod expressions;
 mod implied;
 mod lexer;
@@ -9,6 +10,7 @@ mod statements;
 pub(super) mod tree;
 mod types;
 
+pub(crate) use self::erase::erase_members;
 pub(super) use self::lexer::is_word;
 pub(crate) use self::outline::Outline;
 pub(super) use self::outline::{Part, PartKind};

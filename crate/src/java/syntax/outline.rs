@@ -93,7 +93,7 @@ impl<'a> Outline<'a> {
         self.mentioned.contains(&name) && !self.declares(name)
     }
 
-    fn tokens_of(&self, part: &Part<'_>) -> &[&'a str] {
+    pub(super) fn tokens_of(&self, part: &Part<'_>) -> &[&'a str] {
         self.tokens.get(part.tokens.clone()).unwrap_or_default()
     }
 

@@ -175,6 +175,7 @@ impl<'a> Export<'a> {
             }
             Control::Configure { target, key, value } => return self.configure(at, target, key, value),
             Control::AddInstance { name, of } => return Err(format!("start {name}, another instance of {of}")),
+            Control::Java { name, fault } => return Err(format!("inject `{}` into {name}", fault.name())),
             Control::RunJava { name, files } => return self.run_java(at, name, files.clone()),
             Control::Client { name, command } if let Some(program) = self.java_owner(name) => {
                 return self.command_java(at, &program, *command);

@@ -1,6 +1,6 @@
 //! An experiment's file or a Java file: finding it, decoding it, and showing its errors with source excerpts.
 
-use std::io::{self, Read};
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
@@ -30,7 +30,7 @@ impl File {
             return Err(FindError::Unknown(name.to_string()));
         }
         let path = file.display().to_string();
-        let text = read_text(&file, message!("file-too-large", max = SIZE_MAX_MIB));
+        let text = read(&file, message!("file-too-large", max = SIZE_MAX_MIB)).and_then(|bytes| decode(&bytes));
         let text = text.map_err(|why| FindError::Unreadable { path: path.clone(), why })?;
         // An experiment.toml is named after its directory, any other file after itself.
         let absolute = std::path::absolute(&file).unwrap_or_else(|_| file.clone());
@@ -40,9 +40,16 @@ impl File {
         Ok(File { name, path, text })
     }
 
-    pub fn java(file: &Path) -> Result<File, FindError> {
+    /// It may also be in GBK, the default of Java 17 on Chinese Windows. A warning in `language` then says so.
+    pub fn java(file: &Path, language: Language) -> Result<File, FindError> {
         let path = file.display().to_string();
-        let text = read_text(file, message!("run-java-too-large", max = SIZE_MAX_MIB));
+        let text = read(file, message!("run-java-too-large", max = SIZE_MAX_MIB)).and_then(|bytes| {
+            decode(&bytes).or_else(|error| {
+                let text = encoding_rs::GBK.decode_without_bom_handling_and_without_replacement(&bytes).ok_or(error)?;
+                warn(message!("file-read-as-gbk", path), language);
+                Ok(text.into_owned())
+            })
+        });
         let text = text.map_err(|why| FindError::Unreadable { path: path.clone(), why })?;
         Ok(File { name: String::new(), path, text })
     }
@@ -71,22 +78,34 @@ pub(crate) fn file_at(path: &str) -> PathBuf {
     if path.is_dir() { path.join("experiment.toml") } else { path.to_path_buf() }
 }
 
-/// UTF-8, or UTF-16 with a byte order mark, which Windows tools write.
-fn read_text(path: &Path, too_large: Message) -> io::Result<String> {
-    let invalid = |message: Message| io::Error::new(io::ErrorKind::InvalidData, message);
+pub(super) fn warn(warning: Message, language: Language) {
+    // `eprintln!` would panic if the terminal is gone.
+    let _ = writeln!(io::stderr(), "steplog: {}", message!("file-warning", warning).text(language));
+}
+
+fn invalid(message: Message) -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, message)
+}
+
+fn read(path: &Path, too_large: Message) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     std::fs::File::open(path)?.take((SIZE_MAX_MIB << 20) as u64 + 1).read_to_end(&mut bytes)?;
     if bytes.len() > SIZE_MAX_MIB << 20 {
         return Err(invalid(too_large));
     }
+    Ok(bytes)
+}
+
+/// UTF-8, or UTF-16 with a byte order mark, which Windows tools write.
+fn decode(bytes: &[u8]) -> io::Result<String> {
     let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
         let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(unit).collect();
         String::from_utf16(&units).map_err(|_| invalid(message!("file-invalid-utf16")))
     };
-    match bytes.as_slice() {
+    match bytes {
         [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
         [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        _ => str::from_utf8(&bytes).map(str::to_string).map_err(|error| {
+        _ => str::from_utf8(bytes).map(str::to_string).map_err(|error| {
             let line = bytes[..error.valid_up_to()].split(|byte| *byte == b'\n').count();
             invalid(message!("file-invalid-utf8", line))
         }),

@@ -5,11 +5,11 @@ use std::path::Path;
 use super::file::File;
 use crate::commands::java_run::{CompiledFile, compile_files};
 use crate::experiment::reader::ReadError;
-use crate::message::{Argument, Message};
+use crate::message::{Argument, Language, Message};
 
 /// The error has all compile errors, each with its source line.
-pub(crate) fn compile_java(paths: &[String]) -> Result<Vec<CompiledFile>, Message> {
-    let files: Result<Vec<File>, _> = paths.iter().map(|path| File::java(Path::new(path))).collect();
+pub(crate) fn compile_java(paths: &[String], language: Language) -> Result<Vec<CompiledFile>, Message> {
+    let files: Result<Vec<File>, _> = paths.iter().map(|path| File::java(Path::new(path), language)).collect();
     let files = files.map_err(|error| error.to_message())?;
     let texts: Vec<_> = files.iter().map(|file| (file.path.clone(), file.text.clone())).collect();
     compile_files(&texts).map_err(|errors| {

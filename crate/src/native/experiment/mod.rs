@@ -9,7 +9,6 @@ mod java;
 mod sources;
 
 use std::fmt;
-use std::io::Write;
 
 pub(crate) use self::file::{File, file_at};
 pub(crate) use self::java::compile_java;
@@ -125,9 +124,7 @@ pub(crate) fn load(name: &str, language: Language) -> Result<Lesson, Message> {
     let lesson =
         reader::check_lesson(&file.name, &file.path, &file.text, catalog).map_err(|errors| file.render(&errors))?;
     for warning in lesson.translated_warnings() {
-        let warning = message!("file-warning", warning = file.render(&[warning]));
-        // `eprintln!` would panic if the terminal is gone.
-        let _ = writeln!(std::io::stderr(), "steplog: {}", warning.text(language));
+        file::warn(file.render(&[warning]), language);
     }
     Ok(lesson)
 }

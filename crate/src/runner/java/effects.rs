@@ -1,20 +1,61 @@
 //! The native methods behind a fragment's `handle(record)` and `db` (`steplog.app` in `crate/java`), and the
-//! one that reports a failed task.
+//! ones that report exceptions.
 
 use super::data::{Arguments, ToData};
-use super::operation::Operation;
+use super::operation::{Effect, Operation};
+use crate::experiment::exercise::{FAILURES_MAX, LONG_FAULT};
 use crate::java::Data;
-use crate::node::{ConsumerRecord, Duration, TopicPartition};
+use crate::node::{ConsumerRecord, Duration, Instant, TopicPartition};
 use crate::runner::context::Context;
 use crate::runner::workers::Task;
 use crate::script::program::Insert;
 
 const DEFAULT_PROCESSING_TIME: Duration = Duration::from_ms(1);
 
+/// The state of [`crate::experiment::JavaFault::Throw`].
+#[derive(Debug, Clone, Default)]
+pub(super) enum FailingCall {
+    #[default]
+    None,
+    Next,
+    Repeated {
+        effect: Effect,
+        failures: u32,
+        until: Instant,
+    },
+}
+
+impl FailingCall {
+    fn fails(&mut self, call: &Effect, now: Instant) -> bool {
+        if let FailingCall::Next = self {
+            *self = FailingCall::Repeated { effect: call.clone(), failures: 0, until: now + LONG_FAULT };
+        }
+        let FailingCall::Repeated { effect, failures, until } = self else { return false };
+        let is_same = match (&*effect, call) {
+            (Effect::Write { table, key, .. }, Effect::Write { table: other_table, key: other_key, .. }) => {
+                (table, key) == (other_table, other_key)
+            }
+            (effect, call) => effect == call,
+        };
+        let fails = is_same && *failures < FAILURES_MAX && now < *until;
+        *failures += u32::from(fails);
+        fails
+    }
+}
+
+/// `Database.java` has the same constants.
+enum WriteResult {
+    Done = 0,
+    Mismatch = 1,
+    Locked = 2,
+    Failed = 3,
+}
+
 pub(super) struct Effects<'a, 'b> {
     pub cx: &'a mut Context<'b>,
     /// The times of `handle`, which repeat by offset.
     pub processing: &'a [Duration],
+    pub failing_call: &'a mut FailingCall,
     /// Of the call.
     pub line: Option<u32>,
 }
@@ -25,26 +66,56 @@ impl Effects<'_, '_> {
         match method {
             "startHandling" => return self.start_handling(arguments),
             "readRows" => return Some(self.cx.database().visible_rows(&arguments.take::<String>()?).to_data()),
-            "writeRow" => {
-                let (table, key, value): (String, String, _) =
-                    (arguments.take()?, arguments.take()?, arguments.take()?);
-                let on_conflict = if arguments.take()? { Insert::Upsert } else { Insert::Always };
-                let is_delete = Option::is_none(&value);
-                self.cx.database().write(&table, key.clone(), value, on_conflict);
-                Operation::Write { table, key, is_delete }.note(self.line, self.cx);
-            }
-            "taskFailed" => Operation::TaskFailed(arguments.take()?).note(self.line, self.cx),
+            "writeRow" => return Some(Data::Int(self.write_row(arguments)? as i32)),
             "beginTransaction" => self.cx.database().begin().ok()?,
-            "endTransaction" if !arguments.take::<bool>()? => self.cx.database().rollback(),
-            "endTransaction" => {
-                if self.cx.database().has_uncommitted_writes() {
-                    Operation::CommitDatabase.note(self.line, self.cx);
-                }
-                self.cx.database().commit().ok()?;
+            "endTransaction" => return self.end_transaction(arguments.take()?).map(Data::Bool),
+            "taskFailed" => Operation::TaskFailed(arguments.take()?).note(self.line, self.cx),
+            "uncaught" => {
+                Operation::Uncaught { thread: arguments.take()?, stack_trace: arguments.take()? }.note(None, self.cx);
             }
             _ => return None,
         }
         Some(Data::Null)
+    }
+
+    /// Notes an effect that is complete after `duration`. False if it must throw instead.
+    fn attempt(&mut self, effect: Effect, duration: Duration) -> bool {
+        let throws = self.failing_call.fails(&effect, self.cx.now);
+        let operation =
+            if throws { Operation::Threw(effect) } else { Operation::Effect(effect, self.cx.now + duration) };
+        operation.note(self.line, self.cx);
+        !throws
+    }
+
+    fn write_row(&mut self, arguments: &mut Arguments) -> Option<WriteResult> {
+        let (table, key): (String, String) = (arguments.take()?, arguments.take()?);
+        let (value, replaces): (Option<String>, bool) = (arguments.take()?, arguments.take()?);
+        let (is_conditional, expected): (bool, Option<String>) = (arguments.take()?, arguments.take()?);
+        if replaces && self.cx.is_row_locked(&table, &key) {
+            return Some(WriteResult::Locked);
+        }
+        let mut current =
+            || self.cx.database().visible_rows(&table).into_iter().rfind(|row| row.0 == key).map(|row| row.1);
+        if is_conditional && current() != expected {
+            return Some(WriteResult::Mismatch);
+        }
+        if !self.attempt(Effect::Write { table: table.clone(), key: key.clone(), value: value.clone() }, Duration::ZERO)
+        {
+            return Some(WriteResult::Failed);
+        }
+        self.cx.database().write(&table, key, value, if replaces { Insert::Upsert } else { Insert::Always });
+        Some(WriteResult::Done)
+    }
+
+    /// Returns whether it has committed.
+    fn end_transaction(&mut self, commits: bool) -> Option<bool> {
+        let is_empty = !self.cx.database().has_uncommitted_writes();
+        if commits && (is_empty || self.attempt(Effect::CommitDatabase, Duration::ZERO)) {
+            return self.cx.database().commit().ok().map(|()| true);
+        }
+        Operation::RollBackDatabase.note(self.line, self.cx);
+        self.cx.database().rollback();
+        Some(false)
     }
 
     fn start_handling(&mut self, arguments: &mut Arguments) -> Option<Data> {
@@ -57,7 +128,9 @@ impl Effects<'_, '_> {
         let own = index.map_or(DEFAULT_PROCESSING_TIME, |index| self.processing[index as usize]);
         let duration = self.cx.processing_time().unwrap_or(own);
         let (now, experiment) = (self.cx.now, self.cx.experiment);
-        Operation::Handle { record: record.clone(), until: now + duration }.note(self.line, self.cx);
+        if !self.attempt(Effect::Handle(record.clone()), duration) {
+            return Some(Data::Long(-1));
+        }
         let list = self.cx.handled_list();
         self.cx.recorder.declare_list(list, experiment);
         self.cx.workers().start(now, Task { record, delivery_count: 0, list: list.to_owned(), output }, duration);

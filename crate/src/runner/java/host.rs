@@ -1,10 +1,10 @@
 //! What a Java program reaches during one time slice: the run's output, its effects, and Kafka clients.
 
 use super::data::Arguments;
-use super::effects::Effects;
+use super::effects::{Effects, FailingCall};
 use super::kafka::{Clients, KafkaCalls};
 use super::measured::MeasuredCalls;
-use super::operation::Operation;
+use super::operation::{ClientCall, Operation};
 use super::output::Output;
 use crate::experiment::ClientKind;
 use crate::java::{Caller, Data, Exit, Host, Location, Stream};
@@ -27,6 +27,7 @@ pub(super) struct HostState {
     /// Only for a program whose run has facts to check.
     pub measured: Option<MeasuredCalls>,
     pub printed_bytes: usize,
+    pub failing_call: FailingCall,
 }
 
 pub(super) struct RunHost<'a, 'b> {
@@ -65,7 +66,12 @@ impl Host for RunHost<'_, '_> {
         enter(caller.line, self.cx);
         let (mut arguments, line) =
             (Arguments::new(arguments), caller.line.filter(|at| at.source == 0).map(|at| at.line));
-        let mut effects = Effects { cx: self.cx, processing: &self.program.processing, line };
+        let mut effects = Effects {
+            cx: self.cx,
+            processing: &self.program.processing,
+            failing_call: &mut self.state.failing_call,
+            line,
+        };
         if let Some(result) = effects.call(method, &mut arguments) {
             return result;
         }
@@ -113,12 +119,14 @@ impl Clients for OwnClients<'_, '_> {
         if let Command::Poll { timeout } = &mut command {
             *timeout = self.program.min_poll.max(*timeout);
         }
-        if let Some(operation) = Operation::of(&command) {
-            operation.note(self.line, self.cx);
-        }
-        match &mut self.measured {
+        let followed = ClientCall::of(&command);
+        let call = match &mut self.measured {
             Some(measured) => measured.order(client, command, self.cx),
             None => self.cx.order_to(client, command),
+        };
+        if let Some(followed) = followed {
+            Operation::Called(call, followed).note(self.line, self.cx);
         }
+        call
     }
 }

@@ -13,14 +13,15 @@ mod output;
 
 use std::sync::Arc;
 
+use self::effects::FailingCall;
 use self::host::{HostState, RunHost};
-pub(crate) use self::operation::Operation;
+pub(crate) use self::operation::{ClientCall, Effect, Operation};
 use self::output::Output;
 use super::context::Context;
 use super::program::{Ending, Inspection, Lifecycle, Outline, Position, Program};
 use super::recorder::ProgramNote;
-use crate::experiment::Experiment;
 use crate::experiment::java::executable;
+use crate::experiment::{Experiment, JavaFault};
 use crate::java::{Bytecode, Clock, Exit, Host, Location, Machine, Stream};
 use crate::message::{Message, message};
 use crate::node::{CallId, Duration, Instant, Reply, Rng, earliest};
@@ -53,6 +54,7 @@ pub(super) struct Java {
     calls_handle: bool,
     /// The reader has added it. It is no part of the experiment's result.
     is_added: bool,
+    has_jitter: bool,
     state: State,
     /// Why it has exited with an error, each time.
     errors: Vec<Message>,
@@ -79,6 +81,7 @@ struct Jvm {
     deadline: Option<Instant>,
     is_interrupted: bool,
     is_timed: bool,
+    is_paused: bool,
 }
 
 impl Java {
@@ -97,6 +100,7 @@ impl Java {
             code: code.map_err(|errors| Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n")),
             calls_handle,
             is_added,
+            has_jitter: false,
             state: State::New,
             errors: Vec::new(),
             output: Output::default(),
@@ -117,7 +121,7 @@ impl Java {
         match &self.state {
             State::New | State::Ended(_) => Some(Instant::ZERO),
             State::StartsAt(at) => Some(*at),
-            State::Running(jvm) => jvm.machine.next_run_us().map(Instant),
+            State::Running(jvm) => jvm.machine.next_run_us().filter(|_| !jvm.is_paused).map(Instant),
         }
     }
 
@@ -130,6 +134,7 @@ impl Java {
             Err(why) => self.end(Ending::Stopped { why: why.clone(), at: None }, cx),
             Ok(code) => {
                 cx.revive();
+                Operation::Started.note(None, cx);
                 let mut seeds = Rng::new(self.setup.seed).fork(&format!("java {} {}", cx.client().name, cx.now.0));
                 let measured = (!self.is_added && !self.setup.is_command).then(Default::default);
                 self.state = State::Running(Box::new(Jvm {
@@ -138,6 +143,7 @@ impl Java {
                     deadline: self.source.stop_at.map(|stop_at| begun + stop_at).filter(|at| *at >= cx.now),
                     is_interrupted: false,
                     is_timed: false,
+                    is_paused: false,
                 }));
             }
         }
@@ -147,6 +153,9 @@ impl Java {
     fn end(&mut self, ending: Ending, cx: &mut Context<'_>) {
         cx.kill();
         self.note_stop(None, cx);
+        if let Ending::Exited { code, .. } = ending {
+            Operation::Exited(code).note(None, cx);
+        }
         let has_exited = matches!(ending, Ending::Exited { .. });
         self.state = State::Ended(ending);
         let failure = self.failure();
@@ -205,7 +214,14 @@ impl Program for Java {
             return self.start(cx);
         }
         let now = Clock { us: cx.now.0, epoch_ms: self.setup.epoch_ms.saturating_add_unsigned(cx.now.0 / 1000) };
-        self.with_host(cx, &|machine, host| machine.run(now, host));
+        let has_jitter = self.has_jitter;
+        self.with_host(cx, &|machine, host| {
+            let line = machine.run(now, host);
+            if has_jitter && line.is_some() {
+                machine.delay_current_thread();
+            }
+            line
+        });
     }
 
     fn print(&mut self, text: &str, cx: &mut Context<'_>) {
@@ -218,8 +234,8 @@ impl Program for Java {
     fn reply(&mut self, client: usize, call: CallId, reply: &Reply, cx: &mut Context<'_>) {
         let State::Running(jvm) = &mut self.state else { return };
         self.sent += u64::from(matches!(reply, Reply::Acked(_)));
-        if let Reply::Polled { records, .. } | Reply::Acquired { records, .. } = reply {
-            Operation::Polled(records.clone()).note(None, cx);
+        if let Some(operation) = Operation::of_reply(call, reply) {
+            operation.note(None, cx);
         }
         jvm.host.measured.iter_mut().for_each(|measured| measured.reply(call, reply, cx));
         jvm.host.kafka.reply(client, call, reply).into_iter().for_each(|thread| jvm.machine.wake(thread));
@@ -254,6 +270,15 @@ impl Program for Java {
         true
     }
 
+    fn inject(&mut self, fault: JavaFault) {
+        match (fault, &mut self.state) {
+            (JavaFault::Jitter, _) => self.has_jitter = true,
+            (JavaFault::Throw, State::Running(jvm)) => jvm.host.failing_call = FailingCall::Next,
+            (JavaFault::Pause | JavaFault::Resume, State::Running(jvm)) => jvm.is_paused = fault == JavaFault::Pause,
+            _ => {}
+        }
+    }
+
     /// Stepping stops at a crash, as at an exit.
     fn stop(&mut self) -> Option<ProgramNote> {
         if self.ending().is_some() {
@@ -283,6 +308,7 @@ impl Program for Java {
         Lifecycle {
             is_running: self.jvm().is_some(),
             is_interrupted: self.jvm().is_some_and(|jvm| jvm.is_interrupted),
+            is_threaded: self.jvm().is_some_and(|jvm| jvm.machine.is_threaded()),
             ending: self.ending(),
             last_error: self.errors.last(),
             busy_notice: self.jvm().and_then(|jvm| jvm.machine.busy_notice()),

@@ -1,18 +1,56 @@
-//! The calls of a Java program that an exercise's checker follows.
+//! What an exercise's checker follows of a Java program.
 
 use bytes::Bytes;
 
 use crate::node::{
-    Command, ConsumerRecord, ExtendedCommand, Instant, OffsetAndMetadata, TopicPartition, TransactionCommand,
+    CallId, Command, ConsumerRecord, ExtendedCommand, Instant, OffsetAndMetadata, Reply, TopicPartition,
+    TransactionCommand,
 };
 use crate::runner::ProgramNote;
 use crate::runner::context::Context;
 
 #[derive(Debug, Clone)]
 pub(crate) enum Operation {
-    Poll,
+    Started,
+    /// Without a code if its shutdown hooks did not finish.
+    Exited(Option<i32>),
+    Called(CallId, ClientCall),
+    /// With the class of its exception, if it has failed.
+    Completed(CallId, Option<&'static str>),
     /// A poll has returned these.
     Polled(Vec<ConsumerRecord>),
+    /// It takes effect at that instant.
+    Effect(Effect, Instant),
+    /// It has thrown an injected exception instead.
+    Threw(Effect),
+    RollBackDatabase,
+    /// An executor's task has thrown this exception.
+    TaskFailed(String),
+    Uncaught {
+        thread: String,
+        stack_trace: String,
+    },
+}
+
+/// A call of `handle` or `db` that changes something.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Effect {
+    Handle(ConsumerRecord),
+    /// Without a value, it deletes the key.
+    Write {
+        table: String,
+        key: String,
+        value: Option<String>,
+    },
+    CommitDatabase,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) enum ClientCall {
+    Poll,
+    /// The last poll has not returned the records from these offsets on, because it has thrown or stopped early.
+    Unread(Vec<(TopicPartition, i64)>),
+    Seek,
     /// With the record's value.
     Send(Option<Bytes>),
     /// To the group or to a transaction. Without offsets, the consumer's positions.
@@ -20,37 +58,39 @@ pub(crate) enum Operation {
     EndTransaction {
         commits: bool,
     },
-    /// The record counts as processed at `until`.
-    Handle {
-        record: ConsumerRecord,
-        until: Instant,
-    },
-    Write {
-        table: String,
-        key: String,
-        is_delete: bool,
-    },
-    CommitDatabase,
-    /// An executor's task has thrown this exception.
-    TaskFailed(String),
+}
+
+impl ClientCall {
+    pub(super) fn of(command: &Command) -> Option<ClientCall> {
+        let plain = |(partition, it): &(TopicPartition, OffsetAndMetadata)| (partition.clone(), it.offset);
+        Some(match command {
+            Command::Poll { .. } => ClientCall::Poll,
+            Command::Extended(ExtendedCommand::Unread { positions, .. }) => {
+                ClientCall::Unread(positions.iter().map(plain).collect())
+            }
+            Command::Seek { .. } | Command::Extended(ExtendedCommand::Seek { .. }) => ClientCall::Seek,
+            Command::Send(record) => ClientCall::Send(record.value.clone()),
+            Command::CommitSync { offsets } | Command::CommitAsync { offsets } => {
+                ClientCall::CommitOffsets(offsets.clone())
+            }
+            Command::Transaction(TransactionCommand::Commit) => ClientCall::EndTransaction { commits: true },
+            Command::Transaction(TransactionCommand::Abort) => ClientCall::EndTransaction { commits: false },
+            Command::Extended(
+                ExtendedCommand::Commit { offsets, .. } | ExtendedCommand::SendOffsets { offsets, .. },
+            ) => ClientCall::CommitOffsets(Some(offsets.iter().map(plain).collect())),
+            Command::Extended(ExtendedCommand::WithTimeout { command, .. }) => ClientCall::of(command)?,
+            _ => return None,
+        })
+    }
 }
 
 impl Operation {
-    pub(super) fn of(command: &Command) -> Option<Operation> {
-        let plain = |(partition, it): &(TopicPartition, OffsetAndMetadata)| (partition.clone(), it.offset);
-        Some(match command {
-            Command::Poll { .. } => Operation::Poll,
-            Command::Send(record) => Operation::Send(record.value.clone()),
-            Command::CommitSync { offsets } | Command::CommitAsync { offsets } => {
-                Operation::CommitOffsets(offsets.clone())
-            }
-            Command::Transaction(TransactionCommand::Commit) => Operation::EndTransaction { commits: true },
-            Command::Transaction(TransactionCommand::Abort) => Operation::EndTransaction { commits: false },
-            Command::Extended(
-                ExtendedCommand::Commit { offsets, .. } | ExtendedCommand::SendOffsets { offsets, .. },
-            ) => Operation::CommitOffsets(Some(offsets.iter().map(plain).collect())),
-            Command::Extended(ExtendedCommand::WithTimeout { command, .. }) => Operation::of(command)?,
-            _ => return None,
+    pub(super) fn of_reply(call: CallId, reply: &Reply) -> Option<Operation> {
+        Some(match reply {
+            Reply::Returned => return None,
+            Reply::Polled { records, .. } | Reply::Acquired { records, .. } => Operation::Polled(records.clone()),
+            Reply::Failed(exception) | Reply::Threw(exception) => Operation::Completed(call, Some(exception.class)),
+            _ => Operation::Completed(call, None),
         })
     }
 

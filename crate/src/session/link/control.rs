@@ -17,12 +17,15 @@
 //! | `console/TERMINAL/LINE`, `signal/TERMINAL/SIGNAL` | |
 //! | `run-java/NAME/FILE_NAME/TEXT/SETUP…` | the last three for each file |
 //! | `add-instance/NAME/OF` | |
+//! | `java/NAME/FAULT` | |
 //!
 //! In an argument, `~` is written `~0` and `/` is written `~1`, as in a JSON pointer.
 
 use std::fmt::Display;
 
-use crate::experiment::{Acknowledgement, ClientCommand, Control, NodeCommand, Signal, Target, TransactionControl};
+use crate::experiment::{
+    Acknowledgement, ClientCommand, Control, JavaFault, NodeCommand, Signal, Target, TransactionControl,
+};
 use crate::java::Source;
 use crate::ordered::BTreeMap;
 
@@ -75,6 +78,7 @@ pub(super) fn write(control: &Control) -> String {
         Control::Console { terminal, line } => add(&[&"console", terminal, line], none),
         Control::Signal { terminal, signal } => add(&[&"signal", terminal, &signal.name()], none),
         Control::AddInstance { name, of } => add(&[&"add-instance", name, of], none),
+        Control::Java { name, fault } => add(&[&"java", name, &fault.name()], none),
         Control::StopScenario => add(&[&"stop-scenario"], none),
         Control::RunJava { name, files } => {
             add(&[&"run-java", name], none);
@@ -95,6 +99,7 @@ pub(super) fn parse(text: &str) -> Option<Control> {
     Some(match *arguments.as_slice() {
         ["add-broker"] => Control::AddBroker,
         ["add-instance", name, of] => Control::AddInstance { name: name.into(), of: of.into() },
+        ["java", name, fault] => Control::Java { name: name.into(), fault: JavaFault::named(fault)? },
         ["stop-scenario"] => Control::StopScenario,
         ["create-topic", name, partitions, replication_factor, ref pairs @ ..] => Control::CreateTopic {
             name: name.into(),

@@ -93,14 +93,26 @@ impl ReplicaLog {
         Some(ReplicaLog { node, start, end, high_watermark, read_from, batches, is_prefix: false, history })
     }
 
-    /// The records that a `read_committed` consumer gets from a running leader.
-    pub fn read_committed(lab: &Lab, name: &TopicPartition, node: i32) -> Option<Vec<Decoded>> {
+    /// Visits the records that a `read_committed` consumer gets from a running leader.
+    pub fn read_committed(
+        lab: &Lab,
+        name: &TopicPartition,
+        node: i32,
+        visit: &mut dyn FnMut(Record<'_>),
+    ) -> Option<()> {
         let history = PartitionHistory::default();
         let log = ReplicaLog::read(lab, &history, name, node, 0)?;
         let (entries, end) = (log.entries(&history), log.last_stable_offset());
         let is_aborted =
             |offset: i64| entries.get((offset - log.read_from) as usize).is_some_and(|it| it.mark.is_some());
-        Some(log.records().filter(|(offset, ..)| *offset < end && !is_aborted(*offset)).collect())
+        for batch in &log.batches {
+            visit_records(batch, &mut |record| {
+                if (log.start..end).contains(&record.offset) && !is_aborted(record.offset) {
+                    visit(record);
+                }
+            });
+        }
+        Some(())
     }
 
     /// The log of a running follower, if it is this log up to some offset.

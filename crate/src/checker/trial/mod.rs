@@ -2,36 +2,35 @@
 //!
 //! Every intervention is one that a reader could make, so the run is an ordinary journal.
 
+mod faults;
+
 use std::sync::Arc;
 
+use self::faults::Recovery;
+use super::frame_faults::{Affected, FrameFaults};
+use super::history::Incident;
 use super::points::{LEAD, Point};
 use super::requirements::{Unmet, first_unmet};
 use super::trace::ProgramTrace;
-use crate::experiment::exercise::{Exercise, ExerciseFault};
-use crate::experiment::{ClientCommand, Control, NodeCommand};
+use crate::experiment::exercise::{Exercise, LONG_FAULT, Requirement};
+use crate::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
 use crate::history::run::Intervention;
 use crate::history::state::groups;
 use crate::lab::{Action, Lab};
 use crate::message::{Message, message};
 use crate::node::{Duration, GroupState, Instant};
 use crate::runner::{Ending, Lifecycle};
-use crate::sim::{Event, Fault, FrameAction, Replayable, WriteId};
-use crate::wire::ErrorCode;
+use crate::sim::{Event, Fault, Replayable};
 
 /// A run passes once it meets its requirements and the program has been idle for this long.
 const IDLE: Duration = Duration::from_ms(2_000);
 const REVIEW_EVERY: Duration = Duration::from_ms(500);
 /// Longer than Kafka's defaults for a session, and for a transaction with the check of its timeout.
 pub(super) const DURATION_MAX: Duration = Duration::from_ms(120_000);
+/// Each long fault allows twice as many again.
 const EVENTS_MAX: u64 = 100_000;
 
 const RESTART_AFTER: Duration = Duration::from_ms(500);
-/// From the cut that loses a response until both ends notice it.
-const CONNECTION_CLOSES_AFTER: Duration = Duration::from_ms(10);
-/// How long a leader runs without its followers before it crashes. They stay in the ISR.
-const FOLLOWERS_LAG_FOR: Duration = Duration::from_ms(300);
-/// Of an outage or a hang. Longer than a sleep that stands in for waiting, and shorter than a client's default timeouts.
-pub(super) const OUTAGE: Duration = Duration::from_ms(20_000);
 
 pub(super) enum Status {
     Running,
@@ -47,6 +46,8 @@ pub(super) enum Problem {
     NeverIdle,
     /// It polls or retries without waiting, so the run cannot be finished. With what it has not met so far.
     TooManyEvents(Option<Unmet>),
+    /// It keeps sending this value, which the broker will never accept.
+    EndlessRetry(String),
     /// It has reached a limit of the interpreter, or something that is not supported.
     Stopped(Message),
 }
@@ -74,8 +75,10 @@ pub(super) struct Trial {
     begun_points: usize,
     /// In order, and each at another instant.
     planned: Vec<(Instant, Control)>,
-    /// A fault for a request that is still to be written.
-    armed: Option<(WriteId, FrameAction)>,
+    frame_faults: FrameFaults,
+    recoveries: Vec<(Recovery, Point)>,
+    /// The program is expected to exit. While it has not, it may only be sleeping.
+    awaits_exit: bool,
     /// Every event up to this instant has happened.
     reached: Instant,
     next_review: Instant,
@@ -84,24 +87,38 @@ pub(super) struct Trial {
 
 impl Trial {
     /// `lab` is at t = 0.
-    pub fn new(lab: Lab, exercise: Arc<Exercise>) -> Trial {
-        let mut trace = ProgramTrace::default();
-        trace.active_at = lab.now();
-        trace.follow(lab.experiment().clients.iter().position(|client| client.name == exercise.client).unwrap_or(0));
-        Trial {
+    pub fn new(lab: Lab, exercise: Arc<Exercise>, has_jitter: bool) -> Trial {
+        let mut trial = Trial {
+            awaits_exit: lab.experiment().java_program(&exercise.client).is_some_and(|program| !program.is_endless),
             points: Vec::new(),
             taken: Vec::new(),
             before_fault: None,
             begun_points: 0,
             planned: Vec::new(),
-            armed: None,
+            frame_faults: FrameFaults::default(),
+            recoveries: Vec::new(),
             reached: lab.now(),
             next_review: lab.now() + REVIEW_EVERY,
             first_ordinal: lab.next_ordinal(),
             lab,
-            trace,
+            trace: ProgramTrace::default(),
             exercise,
+        };
+        let name = trial.exercise.client.clone();
+        trial.trace.active_at = trial.now();
+        trial.trace.follow(trial.client_named(&name).unwrap_or(0));
+        if has_jitter {
+            trial.plan(trial.now() + LEAD, Control::Java { name, fault: JavaFault::Jitter });
         }
+        trial
+    }
+
+    pub fn name_of(&self, client: usize) -> &String {
+        &self.lab.experiment().clients[client].name
+    }
+
+    fn client_named(&self, name: &str) -> Option<usize> {
+        self.lab.experiment().clients.iter().position(|client| client.name == name)
     }
 
     pub fn now(&self) -> Instant {
@@ -119,8 +136,12 @@ impl Trial {
         self.trace.owners().map(|owner| self.lab.programs().lifecycle(owner))
     }
 
-    pub fn with_faults(&self, points: Vec<Point>) -> Trial {
-        Trial { points, ..self.clone() }
+    pub fn has_exited(&self) -> bool {
+        self.instances().all(|instance| instance.ending.is_some())
+    }
+
+    pub fn with_faults(&self, points: Vec<Point>, awaits_exit: bool) -> Trial {
+        Trial { points, awaits_exit, ..self.clone() }
     }
 
     /// Executes one event, or else does what is due before the next.
@@ -144,19 +165,31 @@ impl Trial {
             }
         } else {
             self.next_review = limit + REVIEW_EVERY;
+            self.recover();
             return self.review();
         }
         Status::Running
     }
 
     fn take_control(&mut self, at: Instant, control: Control) {
-        if let Control::Client { command: ClientCommand::Crash, .. }
-        | Control::Node { command: NodeCommand::CutPower, .. } = control
-        {
-            self.before_fault = Some((self.lab.next_ordinal() - 1, at));
-        }
-        if let Control::Client { name, command: ClientCommand::Crash } = &control {
-            self.plan(at + RESTART_AFTER, Control::Client { name: name.clone(), command: ClientCommand::Restart });
+        let (name, incident) = match &control {
+            Control::Client { name, command: ClientCommand::Crash } => (name, Some(Incident::Crashed)),
+            Control::Client { name, command: ClientCommand::Close } => (name, Some(Incident::Interrupted)),
+            Control::Java { name, fault: JavaFault::Pause } => (name, Some(Incident::Paused)),
+            Control::Java { name, fault: JavaFault::Resume } => (name, Some(Incident::Resumed)),
+            Control::Node { node, command: NodeCommand::Kill | NodeCommand::CutPower } => {
+                (&self.exercise.client, Some(Incident::BrokerCrashed(*node)))
+            }
+            _ => (&self.exercise.client, None),
+        };
+        if let Some((owner, incident)) = self.client_named(name).zip(incident) {
+            if let Incident::Crashed | Incident::BrokerCrashed(_) = incident {
+                self.before_fault = Some((self.lab.next_ordinal() - 1, at));
+            }
+            if let Incident::Crashed = incident {
+                self.plan(at + RESTART_AFTER, Control::Client { name: name.clone(), command: ClientCommand::Restart });
+            }
+            self.trace.history.add(owner, None, incident);
         }
         self.take(at, Intervention::Control(control.clone()), &Action::Control(control));
     }
@@ -175,74 +208,28 @@ impl Trial {
         self.planned.insert(self.planned.partition_point(|(other, _)| *other < at), (at, control));
     }
 
-    fn begin_fault(&mut self, point: &Point) {
-        let (first, last) = (Instant(point.at.0 - LEAD.0), Instant(point.at.0 - 1));
-        self.before_fault = Some((self.lab.next_ordinal() - 1, self.lab.now()));
-        let name = self.lab.experiment().clients[point.owner].name.clone();
-        let crash = Control::Client { name: name.clone(), command: ClientCommand::Crash };
-        let request = point.step.as_ref().and_then(|step| step.request);
-        let mut arm = |action| self.armed = request.map(|write| (write, action));
-        match point.fault {
-            ExerciseFault::LostResponse => arm(FrameAction::CutAfter(CONNECTION_CLOSES_AFTER)),
-            ExerciseFault::RetriableError => arm(FrameAction::Error(ErrorCode::NOT_ENOUGH_REPLICAS.0)),
-            ExerciseFault::Reject => arm(FrameAction::Error(ErrorCode::INVALID_RECORD.0)),
-            ExerciseFault::Crash => self.plan(last, crash),
-            ExerciseFault::Hang => {
-                let usual = self.lab.programs().processing_time(point.owner).unwrap_or_default();
-                let takes = |time: Duration| Control::ProcessingTime { client: name.clone(), ms: time.as_ms() as u32 };
-                self.plan(last, takes(OUTAGE + OUTAGE));
-                self.plan(Instant(point.at.0 + 1), takes(usual));
-                self.plan(point.at + OUTAGE, crash);
-            }
-            ExerciseFault::Rebalance => {
-                let (of, experiment) = (self.exercise.client.clone(), self.lab.experiment());
-                let names = (2..).map(|number| format!("{of}{number}"));
-                let name = names.into_iter().find(|name| experiment.client(name).is_none()).unwrap_or_default();
-                self.plan(last, Control::AddInstance { name, of });
-            }
-            ExerciseFault::Outage => self.plan_outage(first),
-            ExerciseFault::Failover => self.plan_failover(first),
-        }
-    }
-
-    /// The leader and the replicas of the first partition of the first topic.
-    fn first_partition(&self) -> Option<(i32, Vec<i32>)> {
-        let (image, topic) = self.lab.metadata().zip(self.lab.experiment().topics.first())?;
-        image.topic(&topic.name)?.partitions.get(&0).map(|it| (it.leader, it.replicas.clone()))
-    }
-
-    fn plan_outage(&mut self, at: Instant) {
-        let Some((node, _)) = self.first_partition() else { return };
-        self.plan(at, Control::Node { node, command: NodeCommand::Kill });
-        self.plan(at + OUTAGE, Control::Node { node, command: NodeCommand::Start });
-    }
-
-    fn plan_failover(&mut self, at: Instant) {
-        let Some((leader, replicas)) = self.first_partition() else { return };
-        // After a mere kill, its kernel would still deliver the Fetch responses that it has written.
-        self.plan(at + FOLLOWERS_LAG_FOR, Control::Node { node: leader, command: NodeCommand::CutPower });
-        for node in replicas.into_iter().filter(|node| *node != leader) {
-            self.plan(at, Control::Node { node, command: NodeCommand::Isolate });
-            self.plan(at + FOLLOWERS_LAG_FOR, Control::Node { node, command: NodeCommand::Reconnect });
-        }
-    }
-
     fn observe(&mut self, event: &Event) {
         if let Some(Taken { intervention: Intervention::Control(Control::AddInstance { name, .. }), .. }) =
             self.taken.last()
-            && let Some(owner) = self.lab.experiment().clients.iter().position(|client| client.name == *name)
+            && let Some(owner) = self.client_named(name)
             && self.trace.owners().all(|known| known != owner)
         {
             self.trace.follow(owner);
         }
-        self.trace.add(event, &self.lab);
-        if let Some((write, action)) = self.armed.take_if(|(write, _)| write.ordinal == event.id.ordinal) {
-            self.before_fault = Some((event.id.ordinal, event.at));
+        let requests = self.trace.add(event, &self.lab);
+        for Affected { write, action, is_repeat } in self.frame_faults.affected(event, &requests) {
+            if !is_repeat {
+                self.before_fault = Some((event.id.ordinal, event.at));
+            }
+            self.trace.active_at = self.trace.active_at.max(event.at + action.span());
             self.take(
                 event.at,
                 Intervention::FrameFault(write, action),
                 &Action::Fault(Fault::Frame { write, action }),
             );
+        }
+        if self.begun_points > 0 && self.instances().any(|instance| !instance.is_running) {
+            self.frame_faults.repair();
         }
     }
 
@@ -252,11 +239,14 @@ impl Trial {
             Lifecycle { ending: Some(Ending::Stopped { .. }), .. } => programs.failure(owner),
             lifecycle => lifecycle.busy_notice.map(|_| message!("check-busy")),
         });
+        let long_faults = self.points.iter().filter(|point| point.fault.is_long()).count() as u64;
         if let Some(why) =
             stopped.or_else(|| programs.failure_messages().last().filter(|_| programs.is_stopped()).cloned())
         {
             Status::Failed(Problem::Stopped(why))
-        } else if self.lab.next_ordinal() - self.first_ordinal > EVENTS_MAX {
+        } else if let Some(value) = self.frame_faults.endless_retry() {
+            Status::Failed(Problem::EndlessRetry(value.clone()))
+        } else if self.lab.next_ordinal() - self.first_ordinal > EVENTS_MAX * (1 + 2 * long_faults) {
             Status::Failed(Problem::TooManyEvents(self.unmet()))
         } else {
             Status::Running
@@ -264,15 +254,30 @@ impl Trial {
     }
 
     fn unmet(&self) -> Option<Unmet> {
-        let applicable = self.exercise.requirements.iter().filter(|it| !it.without_faults || self.points.is_empty());
-        first_unmet(applicable, &self.lab, &self.trace)
+        let has_failed =
+            |it: Lifecycle<'_>| matches!(it.ending, Some(Ending::Exited { code: Some(code), .. }) if *code != 0);
+        let is_waived = |it: &Requirement| {
+            self.points[..self.begun_points].iter().any(|point| it.without_faults.contains(&point.fault))
+                || (it.unless_error && self.instances().any(has_failed))
+        };
+        first_unmet(self.exercise.requirements.iter().filter(|it| !is_waived(it)), &self.lab, &self.trace)
+    }
+
+    fn is_quiet(&self) -> bool {
+        self.reached >= self.trace.active_at + IDLE && !self.trace.is_handling() && self.planned.is_empty()
+    }
+
+    fn deadline(&self) -> Instant {
+        let ends = self.points.iter().map(|point| if point.fault.is_long() { point.at + LONG_FAULT } else { point.at });
+        ends.chain(self.lab.begun()).max().unwrap_or_default() + DURATION_MAX
     }
 
     /// A requirement that is not met may still become so, so a run fails only at its time limit.
     fn review(&self) -> Status {
-        let is_quiet = self.reached >= self.trace.active_at + IDLE && !self.trace.is_handling();
-        let is_idle = is_quiet && self.planned.is_empty() && self.is_settled();
-        let is_over = self.lab.begun().is_some_and(|begun| self.reached >= begun + DURATION_MAX);
+        let is_over = self.reached >= self.deadline();
+        let is_recovering = self.recoveries.iter().any(|(it, _)| matches!(it, Recovery::Restart | Recovery::Resume));
+        let may_continue = self.awaits_exit && !self.has_exited() && !is_over;
+        let is_idle = self.is_quiet() && !is_recovering && !may_continue && self.is_settled();
         if !is_idle && !is_over {
             return Status::Running;
         }
@@ -290,15 +295,18 @@ impl Trial {
         }
     }
 
+    fn member_ids(&self, clients: &mut dyn Iterator<Item = usize>) -> Vec<String> {
+        let open = clients.filter(|client| self.lab.programs().is_open(*client));
+        open.filter_map(|client| self.lab.consumer_state(client)?.member_id).collect()
+    }
+
     /// The other programs have ended, no group is rebalancing, and none waits for a member that has crashed.
     fn is_settled(&self) -> bool {
         let (lab, programs) = (&self.lab, self.lab.programs());
-        let is_tested = |name: &str| self.trace.owners().any(|owner| lab.experiment().clients[owner].name == name);
-        let open = (0..lab.clients().len()).filter(|client| programs.is_open(*client));
-        let members: Vec<String> = open.filter_map(|client| lab.consumer_state(client)?.member_id).collect();
-        let is_running = self.instances().any(|instance| instance.ending.is_none());
+        let is_tested = |name: &str| self.trace.owners().any(|owner| self.name_of(owner) == name);
+        let members = self.member_ids(&mut (0..lab.clients().len()));
         programs.unfinished().iter().all(|program| is_tested(&program.client))
-            && groups(lab).iter().filter(|_| is_running).all(|group| {
+            && groups(lab).iter().filter(|_| !self.has_exited()).all(|group| {
                 matches!(group.state, GroupState::Stable | GroupState::Empty)
                     && (group.is_share_group() || group.members.iter().all(|member| members.contains(&member.id)))
             })

@@ -1,0 +1,118 @@
+//! The faults of a run that affect requests and responses.
+
+use super::points::Point;
+use super::step::{Request, Step, StepKind};
+use crate::experiment::exercise::{ExerciseFault, FAILURES_MAX, LONG_FAULT};
+use crate::node::{Duration, EffectKind, Instant};
+use crate::sim::{Event, FrameAction, WriteId};
+use crate::wire::{ErrorCode, Uuid, without_size};
+
+/// From the cut that loses a response until both ends notice it.
+const CONNECTION_CLOSES_AFTER: Duration = Duration::from_ms(10);
+/// Longer than the default `request.timeout.ms`, after which a client retries by itself.
+pub(super) const RESPONSE_DELAY: Duration = Duration::from_ms(35_000);
+
+#[derive(Clone, Default)]
+pub(super) struct FrameFaults {
+    /// The requests whose responses are to be lost, and those whose responses are to be late.
+    lost: Vec<Request>,
+    slow: Vec<Request>,
+    refusals: Vec<Refusal>,
+}
+
+/// Fails each Produce request that has one record.
+#[derive(Clone)]
+struct Refusal {
+    topic: Uuid,
+    value: String,
+    error: ErrorCode,
+    failures: u32,
+    /// `None` if the error is permanent.
+    until: Option<Instant>,
+}
+
+impl Refusal {
+    fn applies_to(&self, request: &Step) -> bool {
+        let StepKind::Produce { topics, is_first, .. } = &request.kind else { return false };
+        let is_over = self.until.is_some_and(|until| request.at > until || self.failures == FAILURES_MAX);
+        // As in the choice of points.
+        let is_exempt = *is_first && self.error == ErrorCode::NOT_ENOUGH_REPLICAS;
+        !is_over && !is_exempt && topics.contains(&self.topic) && request.items.contains(&self.value)
+    }
+}
+
+/// A frame of the last event, and its fault.
+pub(super) struct Affected {
+    pub write: WriteId,
+    pub action: FrameAction,
+    /// An earlier frame has had the same fault.
+    pub is_repeat: bool,
+}
+
+impl FrameFaults {
+    /// The cause of a rejection is fixed at some time only if the program `is_restarted` after an error.
+    pub fn begin(&mut self, point: &Point, is_restarted: bool) {
+        let Some(step) = &point.step else { return };
+        let (error, until) = match point.fault {
+            ExerciseFault::LostResponse => return self.lost.extend(step.request),
+            ExerciseFault::Slow => return self.slow.extend(step.request),
+            ExerciseFault::Reject => (ErrorCode::INVALID_RECORD, is_restarted.then_some(point.at + LONG_FAULT)),
+            // A program that sleeps between its sends must still have the batch in its retries when it sends the next.
+            _ => {
+                let last_send = point.run.iter().rfind(|step| step.kind == StepKind::Send).map_or(point.at, |it| it.at);
+                let remaining = last_send.max(point.at).since(point.at);
+                (ErrorCode::NOT_ENOUGH_REPLICAS, Some(point.at + LONG_FAULT.min(remaining + remaining)))
+            }
+        };
+        if let StepKind::Produce { topics, .. } = &step.kind
+            && let Some((topic, value)) = topics.first().copied().zip(step.items.first().cloned())
+        {
+            self.refusals.push(Refusal { topic, value, error, failures: 0, until });
+        }
+    }
+
+    /// The program has ended, so an operator fixes what can be fixed.
+    pub fn repair(&mut self) {
+        self.refusals.retain(|refusal| refusal.until.is_none());
+    }
+
+    /// The value of a record that is rejected permanently, and that the program does not stop sending.
+    pub fn endless_retry(&self) -> Option<&String> {
+        self.refusals.iter().find(|refusal| refusal.failures > FAILURES_MAX).map(|refusal| &refusal.value)
+    }
+
+    /// `requests` are the program's in this event.
+    pub fn affected(&mut self, event: &Event, requests: &[Step]) -> Vec<Affected> {
+        let mut affected = Vec::new();
+        for step in requests {
+            let Some(Request { write, .. }) = step.request else { continue };
+            if self.lost.iter().any(|request| request.write == write) {
+                affected.push(Affected {
+                    write,
+                    action: FrameAction::CutAfter(CONNECTION_CLOSES_AFTER),
+                    is_repeat: false,
+                });
+            } else if let Some(refusal) = self.refusals.iter_mut().rfind(|refusal| refusal.applies_to(step)) {
+                affected.push(Affected {
+                    write,
+                    action: FrameAction::Error(refusal.error.0),
+                    is_repeat: refusal.failures > 0,
+                });
+                refusal.failures += 1;
+            }
+        }
+        for (effect, sent) in (0..).zip(event.effects()) {
+            let EffectKind::Send { conn, chunks } = &sent.kind else { continue };
+            let is_response = |request: &mut Request| {
+                *conn == request.conn
+                    && without_size(chunks.clone())
+                        .is_some_and(|frame| frame.starts_with(&request.correlation_id.to_be_bytes()))
+            };
+            if self.slow.extract_if(.., is_response).count() > 0 {
+                let write = WriteId { ordinal: event.id.ordinal, effect };
+                affected.push(Affected { write, action: FrameAction::Hold(RESPONSE_DELAY), is_repeat: false });
+            }
+        }
+        affected
+    }
+}

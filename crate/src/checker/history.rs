@@ -1,0 +1,315 @@
+//! What has happened in one run, and from that, the history of one item in words.
+
+use std::sync::Arc;
+
+use super::step::{Step, StepKind, text_of};
+use crate::message::{Message, message};
+use crate::node::{ConsumerRecord, TopicPartition};
+use crate::spelling::excerpt;
+
+/// Of a run. The history of a longer one says that it is incomplete.
+const ENTRIES_MAX: usize = 2_000;
+/// Of an item. The middle of a longer history is left out.
+const SENTENCES_MAX: usize = 14;
+const NAMED_MAX: usize = 4;
+
+#[derive(Debug, Clone)]
+pub(super) struct Record {
+    pub partition: TopicPartition,
+    pub offset: i64,
+    pub value: String,
+}
+
+/// `handle` gets the deserialized value, which can differ from the polled bytes.
+impl PartialEq for Record {
+    fn eq(&self, other: &Record) -> bool {
+        (self.offset, &self.partition) == (other.offset, &other.partition)
+    }
+}
+
+impl Record {
+    pub fn of(record: &ConsumerRecord) -> Record {
+        Record { partition: record.partition.clone(), offset: record.offset, value: text_of(record.value.as_deref()) }
+    }
+
+    pub fn is_from(&self, partition: &TopicPartition, offset: i64) -> bool {
+        self.partition == *partition && self.offset >= offset
+    }
+}
+
+#[derive(Debug, Clone)]
+pub(super) enum Incident {
+    /// Only the first `returned` have reached the program.
+    Polled {
+        records: Vec<Record>,
+        returned: usize,
+    },
+    /// With a line, by a seek.
+    Positioned(TopicPartition, i64),
+    Committed {
+        partition: TopicPartition,
+        from: i64,
+        to: i64,
+        is_in_transaction: bool,
+    },
+    Step(Step),
+    Threw(Step),
+    /// With the class of the exception.
+    Failed(Step, &'static str),
+    Acknowledged(Vec<String>),
+    RolledBack(Vec<String>),
+    Uncaught {
+        thread: String,
+    },
+    Started,
+    Exited(i32),
+    Crashed,
+    Interrupted,
+    Paused,
+    Resumed,
+    BrokerCrashed(i32),
+}
+
+#[derive(Debug, Clone)]
+struct Entry {
+    /// The program's client.
+    owner: usize,
+    line: Option<u32>,
+    incident: Incident,
+}
+
+/// A keyframe shares the entries.
+#[derive(Debug, Clone, Default)]
+pub(super) struct History {
+    entries: Vec<Arc<Entry>>,
+    /// The last stored offset of each partition, outside transactions.
+    committed: Vec<(TopicPartition, i64)>,
+}
+
+impl History {
+    pub fn add(&mut self, owner: usize, line: Option<u32>, incident: Incident) {
+        if self.entries.len() < ENTRIES_MAX {
+            self.entries.push(Arc::new(Entry { owner, line, incident }));
+        }
+    }
+
+    pub fn add_poll(&mut self, owner: usize, line: Option<u32>, records: Vec<Record>) {
+        self.add(owner, line, Incident::Polled { returned: records.len(), records });
+    }
+
+    /// The process's last poll has stopped at this offset.
+    pub fn unread(&mut self, owner: usize, partition: &TopicPartition, offset: i64) {
+        let last =
+            self.entries.iter_mut().rfind(|it| it.owner == owner && matches!(it.incident, Incident::Polled { .. }));
+        if let Some(Entry { incident: Incident::Polled { records, returned }, .. }) = last.map(Arc::make_mut) {
+            *returned = records.iter().take(*returned).take_while(|record| !record.is_from(partition, offset)).count();
+        }
+    }
+
+    pub fn add_commit(&mut self, request: &Step, partition: &TopicPartition, to: i64) {
+        let (from, is_in_transaction) = (self.committed_offset(partition), request.kind == StepKind::SendOffsets);
+        if from == to {
+            return;
+        }
+        if !is_in_transaction {
+            self.committed.retain(|(of, _)| of != partition);
+            self.committed.push((partition.clone(), to));
+        }
+        let incident = Incident::Committed { partition: partition.clone(), from, to, is_in_transaction };
+        self.add(request.owner, request.line, incident);
+    }
+
+    fn committed_offset(&self, partition: &TopicPartition) -> i64 {
+        self.committed.iter().find(|(of, _)| of == partition).map_or(0, |(_, offset)| *offset)
+    }
+
+    pub fn is_committed(&self, item: &str) -> bool {
+        self.sources_of(item).iter().any(|record| record.offset < self.committed_offset(&record.partition))
+    }
+
+    /// The fetched record with this value. Otherwise those of the last poll before the program first wrote the item.
+    pub fn sources_of(&self, item: &str) -> Vec<Record> {
+        let mut polls: Vec<(usize, &[Record])> = Vec::new();
+        for Entry { owner, incident, .. } in self.entries.iter().map(|entry| &**entry) {
+            match incident {
+                Incident::Polled { records, .. } if let Some(it) = records.iter().find(|it| it.value == item) => {
+                    return vec![it.clone()];
+                }
+                Incident::Polled { records, returned } => polls.push((*owner, &records[..*returned])),
+                Incident::Step(step) if step.concerns(Some(item)) => {
+                    return polls.iter().rfind(|(of, _)| of == owner).map_or_else(Vec::new, |(_, it)| it.to_vec());
+                }
+                _ => {}
+            }
+        }
+        Vec::new()
+    }
+
+    /// `name_of` gives the name of a process, if the run has several.
+    pub fn describe(&self, subject: &Subject<'_>, name_of: &dyn Fn(usize) -> Option<String>) -> Vec<Message> {
+        let (mut sentences, mut has_polled) = (Vec::<(Message, usize)>::new(), Vec::new());
+        for (index, Entry { owner, line, incident }) in self.entries.iter().map(|entry| &**entry).enumerate() {
+            let Some(sentence) = subject.sentence(incident, *line) else { continue };
+            let is_news = match incident {
+                Incident::Started => index > 0,
+                // Every run starts somewhere.
+                Incident::Positioned(_, 0) => !sentences.is_empty(),
+                Incident::Polled { .. } => {
+                    has_polled.push(*owner);
+                    true
+                }
+                // Each later transaction has a later offset too.
+                Incident::Committed { is_in_transaction: true, .. } => {
+                    has_polled.extract_if(.., |of| of == owner).count() > 0
+                        || subject.is_aborted(&self.entries[..index])
+                }
+                _ => true,
+            };
+            let name = name_of(*owner).filter(|_| !matches!(incident, Incident::BrokerCrashed(_)));
+            let sentence = match (name, line) {
+                (Some(name), Some(line)) => message!("history-process-and-line", name, line).with_detail(&sentence),
+                (Some(name), None) => Message::verbatim(name).with_detail(&sentence),
+                (None, Some(line)) => message!("check-line", line).with_detail(&sentence),
+                (None, None) => sentence,
+            };
+            match sentences.last_mut() {
+                _ if !is_news => {}
+                Some((last, count)) if *last == sentence => *count += 1,
+                _ => sentences.push((sentence, 1)),
+            }
+        }
+        let counted =
+            |(sentence, count)| if count == 1 { sentence } else { message!("history-times", sentence, count) };
+        let mut sentences: Vec<Message> = sentences.into_iter().map(counted).collect();
+        if sentences.len() > SENTENCES_MAX + 1 {
+            let count = sentences.len() - SENTENCES_MAX;
+            sentences.drain(SENTENCES_MAX / 2..SENTENCES_MAX / 2 + count);
+            sentences.insert(SENTENCES_MAX / 2, message!("history-more", count));
+        }
+        sentences.extend((self.entries.len() == ENTRIES_MAX).then(|| message!("history-incomplete")));
+        sentences
+    }
+}
+
+/// What a history is about.
+pub(super) struct Subject<'a> {
+    /// Values of records, or keys of rows.
+    pub items: &'a [String],
+    /// The records that they are, or were made from.
+    pub sources: Vec<Record>,
+}
+
+impl Subject<'_> {
+    /// Whether the last transaction that has ended among these entries had the subject, and was aborted.
+    fn is_aborted(&self, entries: &[Arc<Entry>]) -> bool {
+        let end = entries.iter().rev().find_map(|entry| match &entry.incident {
+            Incident::Step(Step { kind: StepKind::EndTransaction { commits }, items, .. }) => Some((commits, items)),
+            _ => None,
+        });
+        end.is_some_and(|(commits, items)| !commits && self.among(items).is_some())
+    }
+
+    fn among(&self, values: &[String]) -> Option<Message> {
+        let is_own = |value: &&String| self.items.contains(value) || self.sources.iter().any(|it| it.value == **value);
+        named(&mut values.iter().filter(is_own))
+    }
+
+    fn sources_in(&self, partition: &TopicPartition, offsets: std::ops::Range<i64>) -> Option<Message> {
+        let within = self.sources.iter().filter(|it| it.partition == *partition && offsets.contains(&it.offset));
+        named(&mut within.map(|record| &record.value))
+    }
+
+    /// `None` if it is about something else.
+    fn sentence(&self, incident: &Incident, line: Option<u32>) -> Option<Message> {
+        let place = |of: &TopicPartition, offset| {
+            message!("history-offset", offset, topic = of.topic, partition = of.partition)
+        };
+        Some(match incident {
+            Incident::Polled { records, returned: 0 } => {
+                let first = records.first()?;
+                self.sources.iter().find(|source| records.contains(source))?;
+                message!(
+                    "history-poll-threw",
+                    what = excerpt(&first.value),
+                    place = place(&first.partition, first.offset)
+                )
+            }
+            Incident::Polled { records, returned } => {
+                let own = records[..*returned].iter().filter(|record| self.sources.contains(record));
+                message!("history-polled", what = named(&mut own.map(|record| &record.value))?)
+            }
+            Incident::Positioned(partition, offset) => {
+                let place = place(partition, *offset);
+                let place = match self.sources_in(partition, 0..*offset) {
+                    Some(what) => message!("history-past", place, what),
+                    None => message!("history-not-past", place, what = self.sources_in(partition, 0..i64::MAX)?),
+                };
+                if line.is_some() { message!("history-seek", place) } else { message!("history-position", place) }
+            }
+            Incident::Committed { partition, from, to, is_in_transaction } => {
+                let (place, what) = (place(partition, *to), self.sources_in(partition, *from.min(to)..*from.max(to))?);
+                let place = if from < to {
+                    message!("history-past", place, what)
+                } else {
+                    message!("history-back", place, what)
+                };
+                match (is_in_transaction, line) {
+                    (true, _) => message!("history-send-offsets", place),
+                    (false, Some(_)) => message!("history-commit", place),
+                    (false, None) => message!("history-auto-commit", place),
+                }
+            }
+            Incident::Step(step) => self.step_sentence(step)?,
+            Incident::Threw(step) => {
+                let call = if matches!(step.kind, StepKind::Handle { .. }) { "handle" } else { "db" };
+                message!("history-threw", call, what = named(&mut step.items.iter())?)
+            }
+            Incident::Failed(Step { kind, items, .. }, class) => {
+                let (what, class) = (self.among(items)?, class.rsplit('.').next()?);
+                match kind {
+                    StepKind::Send => message!("history-send-failed", what, class),
+                    StepKind::EndTransaction { .. } => message!("history-transaction-failed", class),
+                    _ => message!("history-commit-failed", class),
+                }
+            }
+            Incident::Acknowledged(items) => message!("history-acknowledged", what = self.among(items)?),
+            Incident::RolledBack(items) => self.among(items).map(|_| message!("history-rolled-back"))?,
+            Incident::Uncaught { thread } => message!("history-uncaught", thread = excerpt(thread)),
+            Incident::Started => message!("history-started"),
+            Incident::Exited(code) => message!("runner-java-exit", code),
+            Incident::Crashed => message!("history-crashed"),
+            Incident::Interrupted => message!("history-interrupted"),
+            Incident::Paused => message!("history-paused"),
+            Incident::Resumed => message!("history-resumed"),
+            Incident::BrokerCrashed(node) => message!("history-broker-crashed", node),
+        })
+    }
+
+    fn step_sentence(&self, Step { kind, items, .. }: &Step) -> Option<Message> {
+        let what = self.among(items)?;
+        Some(match kind {
+            StepKind::Handle { .. } => message!("history-handled", what),
+            StepKind::Write { table, value: None } => message!("history-deleted", what, table = excerpt(table)),
+            StepKind::Write { table, value: Some(value) } => {
+                message!("history-wrote", what, value = excerpt(value), table = excerpt(table))
+            }
+            StepKind::CommitDatabase => message!("history-commit-database"),
+            StepKind::Send => message!("history-send", what),
+            StepKind::Produce { .. } => message!("history-produce", what),
+            StepKind::EndTransaction { commits: true } => message!("history-commit-transaction"),
+            StepKind::EndTransaction { commits: false } => message!("history-abort-transaction"),
+            StepKind::CommitOffsets | StepKind::SendOffsets => return None,
+        })
+    }
+}
+
+/// The first few different ones. `None` if there is none.
+fn named(values: &mut dyn Iterator<Item = &String>) -> Option<Message> {
+    let mut names = Vec::new();
+    for name in values.map(|value| Message::verbatim(excerpt(value))) {
+        if names.len() <= NAMED_MAX && !names.contains(&name) {
+            names.push(if names.len() < NAMED_MAX { name } else { Message::verbatim("…") });
+        }
+    }
+    (!names.is_empty()).then(|| Message::list(names))
+}

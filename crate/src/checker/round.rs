@@ -1,0 +1,155 @@
+//! The runs with one data set and one schedule of threads.
+//!
+//! The first run has no faults, and lists the program's steps. Each further run branches from one of its keyframes, and
+//! injects a fault at a step. In a check's first round, seeded pairs of faults follow.
+
+use std::sync::Arc;
+
+use super::history::History;
+use super::points::{Point, points};
+use super::trial::{Status, Trial};
+use crate::experiment::exercise::{DataSet, Exercise, ExerciseFault};
+use crate::experiment::{Experiment, KnobValue};
+use crate::history::unplayable::RunError;
+use crate::lab::Lab;
+use crate::node::Rng;
+use crate::sim::NoTrace;
+
+/// Of one kind of fault: in the first round, and in a later one for a short and for a long fault.
+const POINTS_MAX: usize = 100;
+const LATER_POINTS_MAX: usize = 9;
+const LATER_LONG_POINTS_MAX: usize = 3;
+const PAIRS_MAX: usize = 20;
+/// No further pair is tried after they have had this many events, so that a program that polls often is checked in time.
+const EVENTS_OF_PAIRS_MAX: u64 = 50_000;
+const KEYFRAMES_MAX: usize = 32;
+/// A larger program is replayed from an earlier keyframe.
+const KEYFRAME_BYTES_MAX: usize = 4 << 20;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum RoundKind {
+    First,
+    OtherData,
+    OtherSchedule,
+}
+
+impl RoundKind {
+    fn points_max(self, fault: ExerciseFault) -> usize {
+        match self {
+            RoundKind::First => POINTS_MAX,
+            _ if fault.is_long() => LATER_LONG_POINTS_MAX,
+            _ => LATER_POINTS_MAX,
+        }
+    }
+}
+
+pub(super) struct Round {
+    pub kind: RoundKind,
+    pub exercise: Arc<Exercise>,
+    /// With the reader's program.
+    pub experiment: Arc<Experiment>,
+    pub choice: Option<(String, KnobValue)>,
+    pub trial: Trial,
+    /// Of the run without faults, once it has passed.
+    pub baseline: History,
+    exits: bool,
+    /// Of the run without faults, oldest first.
+    keyframes: Vec<Trial>,
+    /// The single faults that are still to be tried, the next one last.
+    untried: Vec<Point>,
+    /// Each single fault that passed, with the points that followed it in its run.
+    passed: Vec<(Point, Vec<Point>)>,
+    /// The pairs that were chosen, as indices into `passed` and its points.
+    pairs: Vec<(usize, usize)>,
+    rng: Rng,
+    events_of_pairs: u64,
+}
+
+impl Round {
+    pub fn new(DataSet { experiment, exercise, choice }: DataSet, kind: RoundKind) -> Result<Round, RunError> {
+        let (experiment, exercise) = (Arc::new(experiment), Arc::new(exercise));
+        let mut lab = Lab::create(Arc::clone(&experiment), None).map_err(RunError::Config)?;
+        while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
+        let trial = Trial::new(lab, Arc::clone(&exercise), kind == RoundKind::OtherSchedule);
+        Ok(Round {
+            rng: Rng::new(experiment.seed).fork("checker"),
+            keyframes: vec![trial.clone()],
+            baseline: History::default(),
+            exits: false,
+            untried: Vec::new(),
+            passed: Vec::new(),
+            pairs: Vec::new(),
+            events_of_pairs: 0,
+            kind,
+            exercise,
+            experiment,
+            choice,
+            trial,
+        })
+    }
+
+    /// How many runs there may be from the current one on, with so many later rounds.
+    #[cfg(target_arch = "wasm32")]
+    pub fn runs_left(&self, later_rounds: usize) -> usize {
+        let sampled: usize = self.exercise.faults.iter().map(|fault| RoundKind::OtherData.points_max(*fault)).sum();
+        let singles = if self.trial.points.is_empty() { sampled } else { self.untried.len() };
+        let pairs = if self.kind == RoundKind::First { PAIRS_MAX - self.pairs.len() } else { 0 };
+        1 + singles + pairs + later_rounds * (1 + sampled)
+    }
+
+    pub fn advance(&mut self) -> Status {
+        self.events_of_pairs += u64::from(!self.pairs.is_empty());
+        let (steps, status) = (self.trial.trace.steps.len(), self.trial.advance());
+        if self.trial.trace.steps.len() > steps {
+            self.keep_keyframe();
+        }
+        status
+    }
+
+    fn keep_keyframe(&mut self) {
+        let has_room = self.trial.points.is_empty() && self.keyframes.len() < KEYFRAMES_MAX;
+        if has_room && self.trial.lab.programs().clone_bytes() <= KEYFRAME_BYTES_MAX {
+            self.keyframes.push(self.trial.clone());
+        }
+    }
+
+    /// False if the run that has passed was the last.
+    pub fn start_next_run(&mut self) -> bool {
+        let steps = self.trial.trace.steps.as_slice().into();
+        let all = || self.exercise.faults.iter().flat_map(|fault| points(*fault, &steps, self.kind.points_max(*fault)));
+        match self.trial.points.as_slice() {
+            [] => {
+                self.untried = all().rev().collect();
+                (self.baseline, self.exits) = (self.trial.trace.history.clone(), self.trial.has_exited());
+            }
+            [first] if self.kind == RoundKind::First && first.fault.is_paired() => {
+                let is_repeatable = !first.fault.is_once_in_a_run();
+                let follows = |next: &Point| next.begins() > first.at && (is_repeatable || next.fault != first.fault);
+                self.passed
+                    .push((first.clone(), all().filter(|next| next.fault.is_paired()).filter(follows).collect()));
+            }
+            _ => {}
+        }
+        let Some(points) = self.untried.pop().map(|point| vec![point]).or_else(|| self.choose_pair()) else {
+            return false;
+        };
+        let earlier = self.keyframes.partition_point(|keyframe| keyframe.now() < points[0].begins());
+        self.trial = self.keyframes[earlier.saturating_sub(1)].with_faults(points, self.exits);
+        true
+    }
+
+    fn choose_pair(&mut self) -> Option<Vec<Point>> {
+        let all = self
+            .passed
+            .iter()
+            .enumerate()
+            .flat_map(|(first, (_, next))| (0..next.len()).map(move |next| (first, next)));
+        let untried: Vec<_> = all.filter(|pair| !self.pairs.contains(pair)).collect();
+        if untried.is_empty() || self.pairs.len() == PAIRS_MAX || self.events_of_pairs > EVENTS_OF_PAIRS_MAX {
+            return None;
+        }
+        let (first, next) = untried[self.rng.below(untried.len() as u64) as usize];
+        self.pairs.push((first, next));
+        Some(vec![self.passed[first].0.clone(), self.passed[first].1[next].clone()])
+    }
+}

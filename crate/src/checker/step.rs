@@ -1,0 +1,111 @@
+//! A step is a change outside the process, or a send, which a crash can separate from its request.
+
+use bytes::Bytes;
+
+use crate::disk::Slice;
+use crate::history::observer::logs::visit_records;
+use crate::node::{ConnId, Instant};
+use crate::record::Batch;
+use crate::sim::WriteId;
+use crate::wire::messages::produce::ProduceRequest;
+use crate::wire::{ApiKey, RequestFrame, Uuid};
+
+#[derive(Debug, Clone)]
+pub(super) struct Step {
+    pub at: Instant,
+    /// The program's client.
+    pub owner: usize,
+    pub kind: StepKind,
+    /// Of the call, from 1. `None` if a client acts by itself.
+    pub line: Option<u32>,
+    /// The values of the records that it concerns, or the keys of the rows.
+    pub items: Vec<String>,
+    pub request: Option<Request>,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Request {
+    pub write: WriteId,
+    /// The broker's end of the connection.
+    pub conn: ConnId,
+    pub correlation_id: i32,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum StepKind {
+    /// The step is its end.
+    Handle {
+        called_at: Instant,
+    },
+    /// Without a value, it deletes the key.
+    Write {
+        table: String,
+        value: Option<String>,
+    },
+    CommitDatabase,
+    Send,
+    /// `is_first`: it has the sequence number 0 of a partition.
+    Produce {
+        is_first: bool,
+        has_response: bool,
+        topics: Vec<Uuid>,
+    },
+    CommitOffsets,
+    SendOffsets,
+    EndTransaction {
+        commits: bool,
+    },
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Call {
+    pub at: Instant,
+    pub line: u32,
+}
+
+impl StepKind {
+    /// With the values of the request's records.
+    pub fn produce(request: &RequestFrame) -> Option<(StepKind, Vec<String>)> {
+        let request = request.read::<ProduceRequest>()?;
+        let topics = request.topic_data.iter().map(|topic| topic.topic_id).collect();
+        let (mut is_first, mut values) = (false, Vec::new());
+        for partition in request.topic_data.into_iter().flat_map(|topic| topic.partition_data) {
+            let Some(Slice::Bytes(bytes)) = partition.records else { continue };
+            let batch = Batch::<Bytes>::new(bytes).ok()?;
+            is_first |= batch.base_sequence() == 0;
+            visit_records(&batch, &mut |record| values.push(text_of(record.value)));
+        }
+        Some((StepKind::Produce { is_first, has_response: request.acks != 0, topics }, values))
+    }
+
+    /// `None` unless the step is a request.
+    pub fn api(&self) -> Option<ApiKey> {
+        match self {
+            StepKind::Produce { .. } => Some(ApiKey::PRODUCE),
+            StepKind::CommitOffsets => Some(ApiKey::OFFSET_COMMIT),
+            StepKind::SendOffsets => Some(ApiKey::TXN_OFFSET_COMMIT),
+            StepKind::EndTransaction { .. } => Some(ApiKey::END_TXN),
+            StepKind::Handle { .. } | StepKind::Write { .. } | StepKind::CommitDatabase | StepKind::Send => None,
+        }
+    }
+
+    pub fn commits_offsets(&self) -> bool {
+        matches!(self, StepKind::CommitOffsets | StepKind::SendOffsets)
+    }
+}
+
+impl Step {
+    pub fn call(&self) -> Option<Call> {
+        Some(Call { at: self.at, line: self.line? })
+    }
+
+    pub fn concerns(&self, item: Option<&str>) -> bool {
+        self.items.iter().any(|own| Some(own.as_str()) == item)
+    }
+}
+
+/// A record's value as an item. In one that is not UTF-8, each byte outside printable ASCII is escaped, as in `\x80`.
+pub(super) fn text_of(value: Option<&[u8]>) -> String {
+    let bytes = value.unwrap_or(b"null");
+    str::from_utf8(bytes).map_or_else(|_| bytes.escape_ascii().to_string(), str::to_owned)
+}

@@ -1,0 +1,81 @@
+// Readers copy the built-in solutions, so each must also survive the faults that its exercise leaves out.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { parse, stringify } from "smol-toml";
+
+import { compile } from "../../www/pkg/steplog.js";
+import { check, exercises } from "./exercises.ts";
+
+interface File {
+  exercise: { faults: string[]; data_sets?: string; requirement: Record<string, unknown>[] };
+  knob: [{ default?: string }];
+}
+
+const OF_SENDS = ["lost-response", "slow", "retriable-error", "reject", "outage"];
+const OF_SERVICES = ["lost-response", "slow", "crash", "shutdown", "rebalance", "pause"];
+const OF_HANDLE = ["hang", "throw"];
+
+/** A job with its orders in memory cannot be restarted, or run twice. A failover needs replicas. */
+const APPLICABLE: Record<string, string[]> = {
+  "send-before-exit": OF_SENDS,
+  "survive-a-failover": [...OF_SENDS, "failover"],
+  "keep-the-order": OF_SENDS,
+  "lose-no-order": [...OF_SERVICES, ...OF_HANDLE],
+  "bill-once": [...OF_SERVICES, "throw"],
+  "pass-the-poison": [...OF_SERVICES, ...OF_HANDLE, ...OF_SENDS],
+  "slow-work": [...OF_SERVICES, ...OF_HANDLE],
+  "worker-pool": [...OF_SERVICES, ...OF_HANDLE],
+  "copy-exactly-once": [...OF_SERVICES, ...OF_SENDS],
+  outbox: [...OF_SERVICES, ...OF_SENDS, "throw"],
+};
+
+/** The exercise with only its second data set, which has two partitions, and with changes. */
+function changed(name: string, change: (file: File) => void) {
+  const { source, solutions } = exercises.find((one) => one.name === name) ?? assert.fail(name);
+  const file = parse(source) as unknown as File;
+  file.knob[0].default = "second";
+  delete file.exercise.data_sets;
+  change(file);
+  return { bytes: compile(name, name, stringify(file)), solutions };
+}
+
+for (const { name, solution } of exercises)
+  test(`the solution of ${name} survives the other faults`, () => {
+    const strict = changed(name, ({ exercise }) => {
+      const others = (APPLICABLE[name] ?? assert.fail(name)).filter((fault) => !exercise.faults.includes(fault));
+      // A record that is rejected for good can only be reported.
+      if (others.includes("reject"))
+        exercise.requirement = exercise.requirement.flatMap((one) => [
+          { ...one, without_faults: ["reject"] },
+          { ...one, unless_error: true },
+        ]);
+      exercise.faults = others;
+    });
+    const { summary, failure } = check(strict, solution);
+    assert.deepEqual(failure, undefined);
+    assert.doesNotMatch(summary.en, /has no step|uncaught/);
+    if (name === "keep-the-order")
+      assert.match(check(strict, solution.replace("result.get()", "")).failure?.causes[0]?.en ?? "", /INVALID_RECORD/);
+  });
+
+test("a late response convicts a program that sends again", () => {
+  const slow = changed("send-before-exit", ({ exercise }) => (exercise.faults = ["slow"]));
+  const { text } = slow.solutions.find(({ name }) => name === "resends-after-timeout.java") ?? assert.fail();
+  assert.match(check(slow, text).failure?.problem.en ?? "", /is in the topic twice/);
+});
+
+test("with two instances, a total needs an atomic update", () => {
+  const ledger = changed("bill-once", ({ exercise }) => {
+    exercise.faults = ["pause"];
+    exercise.requirement = [{ kind: "row", table: "bills", key: "total", value: "70", text: "The total is {item}." }];
+  });
+  const program = (update: string): string => `while (running) {
+    for (var record : consumer.poll(Duration.ZERO)) if (db.insertIfAbsent("seen", record.value(), "")) ${update};
+    consumer.commitSync();
+  }`;
+  const readsAndWrites =
+    'db.put("bills", "total", "" + (Long.parseLong(db.rows("bills").getOrDefault("total", "0")) + 10))';
+  assert.equal(check(ledger, program(readsAndWrites)).failure?.problem.en, "The total is 10.");
+  assert.deepEqual(check(ledger, program('db.add("bills", "total", 10)')).failure, undefined);
+});

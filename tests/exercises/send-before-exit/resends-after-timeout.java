@@ -1,0 +1,15 @@
+// The first send is still in progress, and idempotence does not cover a second call.
+// Problem: order-1 is in the topic twice
+// Faults: outage
+for (String order : orders) {
+    var record = new ProducerRecord<String, String>("orders", order);
+    try {
+        try {
+            producer.send(record).get(10, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            producer.send(record).get();
+        }
+    } catch (ExecutionException e) {
+        reportFailure(order);
+    }
+}
