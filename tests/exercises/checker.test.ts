@@ -99,6 +99,16 @@ describe("a verdict", () => {
     ]);
   });
 
+  test("has the true result of each send", () => {
+    const ignoresErrors = (it: Exercise): string => solutionOf(it).replace("error != null", "false");
+    assert.deepEqual(historyOf(failureOf("send-before-exit", ignoresErrors)), [
+      "line 3: passed order-1 to the producer",
+      "the producer sent order-1 to the broker",
+      "line 3: the send of order-1 failed with InvalidRecordException",
+      "the program exited with status 0",
+    ]);
+  });
+
   test("shows a commit that moves the offset back", () => {
     const failure = failureOf(
       "lose-no-order",

@@ -32,12 +32,12 @@ const APPLICABLE: Record<string, string[]> = {
 
 /** The exercise with only its second data set, which has two partitions, and with changes. */
 function changed(name: string, change: (file: File) => void) {
-  const { source, solutions } = exercises.find((one) => one.name === name) ?? assert.fail(name);
+  const { source } = exercises.find((one) => one.name === name) ?? assert.fail(name);
   const file = parse(source) as unknown as File;
   file.knob[0].default = "second";
   delete file.exercise.data_sets;
   change(file);
-  return { bytes: compile(name, name, stringify(file)), solutions };
+  return { bytes: compile(name, name, stringify(file)) };
 }
 
 for (const { name, solution } of exercises)
@@ -58,12 +58,6 @@ for (const { name, solution } of exercises)
     if (name === "keep-the-order")
       assert.match(check(strict, solution.replace("result.get()", "")).failure?.causes[0]?.en ?? "", /INVALID_RECORD/);
   });
-
-test("a late response convicts a program that sends again", () => {
-  const slow = changed("send-before-exit", ({ exercise }) => (exercise.faults = ["slow"]));
-  const { text } = slow.solutions.find(({ name }) => name === "resends-after-timeout.java") ?? assert.fail();
-  assert.match(check(slow, text).failure?.problem.en ?? "", /is in the topic twice/);
-});
 
 test("with two instances, a total needs an atomic update", () => {
   const ledger = changed("bill-once", ({ exercise }) => {

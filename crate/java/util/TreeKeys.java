@@ -19,7 +19,7 @@ class TreeKeys<E, V> extends MapKeys<E, V> implements NavigableSet<E> {
     public NavigableSet<E> headSet(E to, boolean inclusive) { return keys(map.headMap(to, inclusive)); }
     public NavigableSet<E> tailSet(E from, boolean inclusive) { return keys(map.tailMap(from, inclusive)); }
     /** Programs cast a view of a TreeSet to TreeSet. */
-    private NavigableSet<E> keys(NavigableMap<E, V> part) {
+    NavigableSet<E> keys(NavigableMap<E, V> part) {
         return filler == null ? part.navigableKeySet() : new TreeSet<E>((NavigableMap<E, Boolean>) part, true);
     }
 }

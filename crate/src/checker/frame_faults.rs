@@ -64,9 +64,7 @@ impl FrameFaults {
                 (ErrorCode::NOT_ENOUGH_REPLICAS, Some(point.at + LONG_FAULT.min(remaining + remaining)))
             }
         };
-        if let StepKind::Produce { topics, .. } = &step.kind
-            && let Some((topic, value)) = topics.first().copied().zip(step.items.first().cloned())
-        {
+        if let Some((topic, value)) = step.kind.topics().first().copied().zip(step.items.first().cloned()) {
             self.refusals.push(Refusal { topic, value, error, failures: 0, until });
         }
     }

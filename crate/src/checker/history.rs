@@ -56,7 +56,7 @@ pub(super) enum Incident {
     Threw(Step),
     /// With the class of the exception.
     Failed(Step, &'static str),
-    Acknowledged(Vec<String>),
+    Acknowledged(Vec<String>, TopicPartition, i64),
     RolledBack(Vec<String>),
     Uncaught {
         thread: String,
@@ -272,7 +272,10 @@ impl Subject<'_> {
                     _ => message!("history-commit-failed", class),
                 }
             }
-            Incident::Acknowledged(items) => message!("history-acknowledged", what = self.among(items)?),
+            Incident::Acknowledged(items, _, ..0) => message!("history-reported", what = self.among(items)?),
+            Incident::Acknowledged(items, partition, offset) => {
+                message!("history-acknowledged", what = self.among(items)?, place = place(partition, *offset))
+            }
             Incident::RolledBack(items) => self.among(items).map(|_| message!("history-rolled-back"))?,
             Incident::Uncaught { thread } => message!("history-uncaught", thread = excerpt(thread)),
             Incident::Started => message!("history-started"),

@@ -36,9 +36,15 @@ impl Point {
 
 /// In the order of their steps. Of more than `limit`, it takes an even sample.
 pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) -> Vec<Point> {
+    let is_repeat = |step: &Step| {
+        let mut earlier = steps.iter().filter(|it| it.at < step.at && it.kind.topics() == step.kind.topics());
+        earlier.any(|it| it.concerns(step.items.first().map(String::as_str)))
+    };
     let applies = |step: &Step| match (fault, &step.kind) {
         // A broker accepts any sequence number from a new producer, so not even idempotence survives the first one failing.
         (ExerciseFault::RetriableError, StepKind::Produce { is_first: true, .. }) => false,
+        // An invalid record would have been rejected the first time.
+        (ExerciseFault::Reject, StepKind::Produce { .. }) if is_repeat(step) => false,
         (ExerciseFault::Slow, StepKind::Produce { has_response: false, .. }) => false,
         (_, kind) if let Some(api) = kind.api() => fault.apis().contains(&api),
         (ExerciseFault::Crash | ExerciseFault::Shutdown | ExerciseFault::Pause, _) => true,

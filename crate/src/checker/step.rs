@@ -89,6 +89,11 @@ impl StepKind {
         }
     }
 
+    /// Those that a Produce request writes to.
+    pub fn topics(&self) -> &[Uuid] {
+        if let StepKind::Produce { topics, .. } = self { topics } else { &[] }
+    }
+
     pub fn commits_offsets(&self) -> bool {
         matches!(self, StepKind::CommitOffsets | StepKind::SendOffsets)
     }

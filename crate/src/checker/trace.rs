@@ -93,6 +93,18 @@ impl Process {
         self.committed[known..].iter().map(|record| record.value.clone()).collect()
     }
 
+    fn take_call(&mut self, id: CallId) -> Option<Step> {
+        Some(self.calls.remove(self.calls.iter().position(|(call, _)| *call == id)?).1)
+    }
+
+    fn complete(&mut self, id: CallId) {
+        if self.calls.iter().any(|(call, step)| *call == id && step.kind != StepKind::Send)
+            && let Some(Step { kind: StepKind::EndTransaction { .. }, .. }) = self.take_call(id)
+        {
+            self.in_transaction.clear();
+        }
+    }
+
     /// It will poll the records from this offset on again.
     fn rewind(&mut self, partition: &TopicPartition, offset: i64) {
         self.polled.retain(|record| !record.is_from(partition, offset));
@@ -219,7 +231,15 @@ impl ProgramTrace {
     fn add_operation(&mut self, process: &mut Process, operation: &Operation, now: Instant, line: Option<u32>) {
         let incident = match operation {
             Operation::Called(id, call) => return self.add_call(process, *id, call, now, line),
-            Operation::Completed(id, error) => return self.add_result(process, *id, *error),
+            Operation::Completed(id, None) => return process.complete(*id),
+            Operation::Completed(id, Some(class)) => {
+                let Some(step) = process.take_call(*id) else { return };
+                return self.history.add(step.owner, step.line, Incident::Failed(step, class));
+            }
+            Operation::Acknowledged(id, partition, offset) => {
+                let Some(Step { owner, line, items, .. }) = process.take_call(*id) else { return };
+                return self.history.add(owner, line, Incident::Acknowledged(items, partition.clone(), *offset));
+            }
             Operation::Polled(records) => return self.add_polled(process, records, now),
             Operation::Effect(effect, at) => {
                 let step = Step { at: *at, ..process.effect_step(effect, now, line) };
@@ -275,16 +295,6 @@ impl ProgramTrace {
         }
         if process.calls.len() < STEPS_MAX {
             process.calls.push((id, step));
-        }
-    }
-
-    fn add_result(&mut self, process: &mut Process, id: CallId, error: Option<&'static str>) {
-        let Some((_, step)) = process.calls.extract_if(.., |(call, _)| *call == id).next() else { return };
-        match (error, &step.kind) {
-            (Some(class), _) => self.history.add(step.owner, step.line, Incident::Failed(step, class)),
-            (None, StepKind::Send) => self.history.add(step.owner, step.line, Incident::Acknowledged(step.items)),
-            (None, StepKind::EndTransaction { .. }) => process.in_transaction.clear(),
-            (None, _) => {}
         }
     }
 

@@ -14,11 +14,15 @@ relay.scheduleWithFixedDelay(() -> {
         log.warn("The row stays in the outbox", e);
     }
 }, 0, 80, TimeUnit.MILLISECONDS);
-for (String order; (order = nextOrder()) != null; ) {
-    db.begin();
-    db.insert("outbox", order, "unsent");
-    Thread.sleep(100);
-    db.insert("orders", order, "new");
-    db.commit();
+try {
+    for (String order; (order = nextOrder()) != null; ) {
+        db.begin();
+        db.insert("outbox", order, "unsent");
+        Thread.sleep(100);
+        db.insert("orders", order, "new");
+        db.commit();
+    }
+} finally {
+    db.rollback();
+    accepting.set(false);
 }
-accepting.set(false);

@@ -17,11 +17,15 @@ Thread relay = new Thread(() -> {
     }
 });
 relay.start();
-for (String order; (order = nextOrder()) != null; ) {
-    db.begin();
-    db.insert("orders", order, "new");
-    db.insert("outbox", order, "unsent");
-    db.commit();
+try {
+    for (String order; (order = nextOrder()) != null; ) {
+        db.begin();
+        db.insert("orders", order, "new");
+        db.insert("outbox", order, "unsent");
+        db.commit();
+    }
+} finally {
+    db.rollback();
+    accepting.set(false);
 }
-accepting.set(false);
 relay.join();

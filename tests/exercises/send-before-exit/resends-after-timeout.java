@@ -1,6 +1,6 @@
 // The first send is still in progress, and idempotence does not cover a second call.
 // Problem: order-1 is in the topic twice
-// Faults: outage
+// Faults: slow
 for (String order : orders) {
     var record = new ProducerRecord<String, String>("orders", order);
     try {

@@ -3,10 +3,13 @@
 // Faults: none
 consumer.subscribe(List.of("orders"));
 var pool = Executors.newFixedThreadPool(3);
-while (running) {
-    for (var record : consumer.poll(Duration.ofMillis(200))) {
-        pool.submit(() -> handle(record)).get();
+try {
+    while (running) {
+        for (var record : consumer.poll(Duration.ofMillis(200))) {
+            pool.submit(() -> handle(record)).get();
+        }
+        consumer.commitSync();
     }
-    consumer.commitSync();
+} finally {
+    pool.shutdown();
 }
-pool.shutdown();

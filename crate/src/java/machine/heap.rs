@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::{Fault, Outcome};
+use super::{Fault, OrInvalid, Outcome};
 use crate::java::bytecode::{Element, Primitive, Value};
 
 /// Keyframes clone the heap, so it is far smaller than a JVM's.
@@ -119,13 +119,13 @@ impl Heap {
     #[inline]
     pub fn get(&self, value: Value) -> Outcome<&Object> {
         let Value::Object(index) = value else { return Err(Fault::Null) };
-        self.objects.get(index as usize).and_then(Option::as_ref).ok_or(Fault::Invalid)
+        self.objects.get(index as usize).and_then(Option::as_ref).or_invalid()
     }
 
     #[inline]
     pub fn get_mut(&mut self, value: Value) -> Outcome<&mut Object> {
         let Value::Object(index) = value else { return Err(Fault::Null) };
-        self.objects.get_mut(index as usize).and_then(Option::as_mut).ok_or(Fault::Invalid)
+        self.objects.get_mut(index as usize).and_then(Option::as_mut).or_invalid()
     }
 
     pub fn chars(&self, value: Value) -> Outcome<&[u16]> {
@@ -156,7 +156,7 @@ impl Heap {
         let allocated = std::mem::take(&mut self.bytes);
         while let Some(value) = pending.pop() {
             let Value::Object(index) = value else { continue };
-            if std::mem::replace(marked.get_mut(index as usize).ok_or(Fault::Invalid)?, true) {
+            if std::mem::replace(marked.get_mut(index as usize).or_invalid()?, true) {
                 continue;
             }
             let content = &self.get(value)?.content;

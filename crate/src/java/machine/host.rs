@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::heap::Content;
 use super::interpreter::Slice;
-use super::{Fault, Outcome};
+use super::{OrInvalid, Outcome};
 use crate::java::bytecode::{Element, Value};
 
 /// Arrays can contain themselves.
@@ -65,7 +65,7 @@ impl Slice<'_> {
         let values = self.thread.stack.split_off(self.base_of(count.into())?);
         let arguments = values.into_iter().map(|value| self.export(value, 0)).collect::<Outcome<_>>()?;
         let caller = Caller { thread: self.number, line: self.thread.location(self.code) };
-        let method = self.code.host_methods.get(method as usize).ok_or(Fault::Invalid)?;
+        let method = self.code.host_methods.get(method as usize).or_invalid()?;
         let result = self.host.call(method, arguments, caller);
         Ok(self.import(result))
     }

@@ -1,7 +1,7 @@
 //! Executes the instructions of one thread for one time slice.
 
 use super::heap::{Content, HEAP_BYTES_MAX};
-use super::{Clock, Fault, Frame, Handler, Host, Initialization, Machine, Outcome, STOPS_MAX, Thread};
+use super::{Clock, Fault, Frame, Handler, Host, Initialization, Machine, OrInvalid, Outcome, STOPS_MAX, Thread};
 use crate::java::arithmetic;
 use crate::java::bytecode::{Bytecode, Class, Element, Line, Op, Value};
 use crate::message::message;
@@ -99,7 +99,7 @@ impl<'a> Slice<'a> {
         let used = self.elapsed_ns() / INSTRUCTION_NS;
         self.checks_at = self.instructions + SLICE_INSTRUCTIONS.saturating_sub(used);
         // It may overrun to get out of the library, or a loop that is mostly in there would starve other threads.
-        let function = self.code.functions.get(self.frame()?.function as usize).ok_or(Fault::Invalid)?;
+        let function = self.code.functions.get(self.frame()?.function as usize).or_invalid()?;
         Ok(used < SLICE_INSTRUCTIONS || (used < 2 * SLICE_INSTRUCTIONS && function.origin.is_none()))
     }
 
@@ -121,31 +121,31 @@ impl<'a> Slice<'a> {
         let (function, index, base) = (frame.function, frame.next, frame.base as usize);
         frame.next += 1;
         let op = code.functions.get(function as usize).and_then(|function| function.code.get(index as usize));
-        let result = match *op.ok_or(Fault::Invalid)? {
+        let result = match *op.or_invalid()? {
             Op::Push(value) => value,
             Op::String(index) => self.literal(index as usize)?,
-            Op::Load(slot) => *self.thread.stack.get(base + usize::from(slot)).ok_or(Fault::Invalid)?,
+            Op::Load(slot) => *self.thread.stack.get(base + usize::from(slot)).or_invalid()?,
             Op::Store(slot) => {
-                *self.thread.stack.get_mut(base + usize::from(slot)).ok_or(Fault::Invalid)? = self.pop()?;
+                *self.thread.stack.get_mut(base + usize::from(slot)).or_invalid()? = self.pop()?;
                 return Ok(());
             }
             Op::Unset(slot) => {
-                *self.thread.stack.get_mut(base + usize::from(slot)).ok_or(Fault::Invalid)? = Value::Unset;
+                *self.thread.stack.get_mut(base + usize::from(slot)).or_invalid()? = Value::Unset;
                 return Ok(());
             }
             Op::Pop => return self.pop().map(drop),
             Op::Duplicate => self.peek(1)?,
             Op::GetField(slot) => {
                 let object = self.pop()?;
-                self.machine.heap.get(object)?.content.get(slot.into()).ok_or(Fault::Invalid)?
+                self.machine.heap.get(object)?.content.get(slot.into()).or_invalid()?
             }
             Op::PutField(slot) => {
                 let (value, object) = (self.pop()?, self.pop()?);
-                return self.machine.heap.get_mut(object)?.content.set(slot.into(), value).ok_or(Fault::Invalid);
+                return self.machine.heap.get_mut(object)?.content.set(slot.into(), value).or_invalid();
             }
-            Op::GetStatic(index) => *self.machine.statics.get(index as usize).ok_or(Fault::Invalid)?,
+            Op::GetStatic(index) => *self.machine.statics.get(index as usize).or_invalid()?,
             Op::PutStatic(index) => {
-                *self.machine.statics.get_mut(index as usize).ok_or(Fault::Invalid)? = self.pop()?;
+                *self.machine.statics.get_mut(index as usize).or_invalid()? = self.pop()?;
                 return Ok(());
             }
             Op::Initialize(class) => return self.initialize(class),
@@ -161,7 +161,7 @@ impl<'a> Slice<'a> {
             Op::GetElement => {
                 let (index, array) = (self.pop()?, self.pop()?);
                 let index = self.checked_index(array, index)?;
-                self.machine.heap.get(array)?.content.get(index).ok_or(Fault::Invalid)?
+                self.machine.heap.get(array)?.content.get(index).or_invalid()?
             }
             Op::PutElement => return self.put_element(),
             Op::Binary(operator) => {
@@ -181,7 +181,7 @@ impl<'a> Slice<'a> {
             }
             Op::Call(function) => return self.call(function),
             Op::CallOn(function) => {
-                let parameters = code.functions.get(function as usize).ok_or(Fault::Invalid)?.parameters;
+                let parameters = code.functions.get(function as usize).or_invalid()?.parameters;
                 self.machine.heap.get(self.peek(parameters.into())?)?;
                 return self.call(function);
             }
@@ -199,7 +199,7 @@ impl<'a> Slice<'a> {
                 self.thread.handlers.push(Handler { frames, stack, target: (index + 1).wrapping_add_signed(offset) });
                 return Ok(());
             }
-            Op::EndTry => return self.thread.handlers.pop().map(drop).ok_or(Fault::Invalid),
+            Op::EndTry => return self.thread.handlers.pop().map(drop).or_invalid(),
             Op::Jump(offset) => return self.jump(offset),
             Op::JumpIf(when, offset) => return if self.pop()? == when.into() { self.jump(offset) } else { Ok(()) },
             Op::ShortCircuit(when, offset) => {
@@ -230,22 +230,22 @@ impl<'a> Slice<'a> {
 
     #[inline(always)]
     fn frame(&mut self) -> Outcome<&mut Frame> {
-        self.thread.frames.last_mut().ok_or(Fault::Invalid)
+        self.thread.frames.last_mut().or_invalid()
     }
 
     #[inline(always)]
     fn pop(&mut self) -> Outcome<Value> {
-        self.thread.stack.pop().ok_or(Fault::Invalid)
+        self.thread.stack.pop().or_invalid()
     }
 
     /// Where the last `count` values of the stack begin.
     pub fn base_of(&self, count: usize) -> Outcome<usize> {
-        self.thread.stack.len().checked_sub(count).ok_or(Fault::Invalid)
+        self.thread.stack.len().checked_sub(count).or_invalid()
     }
 
     /// The top has depth 1.
     fn peek(&self, depth: usize) -> Outcome<Value> {
-        self.thread.stack.get(self.base_of(depth)?).copied().ok_or(Fault::Invalid)
+        self.thread.stack.get(self.base_of(depth)?).copied().or_invalid()
     }
 
     fn jump(&mut self, offset: i32) -> Outcome<()> {
@@ -264,7 +264,7 @@ impl<'a> Slice<'a> {
     }
 
     fn leave(&mut self) -> Outcome<()> {
-        let (result, frame) = (self.pop()?, self.thread.frames.pop().ok_or(Fault::Invalid)?);
+        let (result, frame) = (self.pop()?, self.thread.frames.pop().or_invalid()?);
         debug_assert_eq!(
             self.thread.stack.len(),
             frame.base as usize + usize::from(self.code.functions[frame.function as usize].locals),
@@ -288,7 +288,7 @@ impl<'a> Slice<'a> {
     fn throw(&mut self) -> Outcome<()> {
         let exception = self.pop()?;
         self.machine.heap.get(exception)?;
-        let Handler { frames, stack, target } = self.thread.handlers.pop().ok_or(Fault::Invalid)?;
+        let Handler { frames, stack, target } = self.thread.handlers.pop().or_invalid()?;
         for frame in self.thread.frames.split_off(self.thread.frames.len().min(frames as usize)) {
             self.end_initializer(frame, Initialization::Failed);
         }
@@ -303,9 +303,9 @@ impl<'a> Slice<'a> {
 
     /// Other threads wait for the initializer, but its own thread sees the class as it is so far (JLS 12.4.2).
     fn initialize(&mut self, class: u32) -> Outcome<()> {
-        match *self.machine.initializations.get(class as usize).ok_or(Fault::Invalid)? {
+        match *self.machine.initializations.get(class as usize).or_invalid()? {
             Initialization::Pending => {
-                self.call(self.class(class)?.initializer.ok_or(Fault::Invalid)?)?;
+                self.call(self.class(class)?.initializer.or_invalid()?)?;
                 self.machine.initializations[class as usize] = Initialization::Running(self.number);
             }
             Initialization::Running(thread) if thread != self.number => {
@@ -336,7 +336,7 @@ impl<'a> Slice<'a> {
     }
 
     pub fn class(&self, class: u32) -> Outcome<&'a Class> {
-        self.code.classes.get(class as usize).ok_or(Fault::Invalid)
+        self.code.classes.get(class as usize).or_invalid()
     }
 
     pub fn is_subtype(&self, class: u32, of: u32) -> Outcome<bool> {
@@ -366,10 +366,10 @@ impl<'a> Slice<'a> {
     /// Equal literals are one object, which is the one that `intern` returns (JLS 3.10.5).
     fn literal(&mut self, index: usize) -> Outcome<Value> {
         if self.machine.literals.get(index) == Some(&Value::Null) {
-            let string = self.string_of(self.code.strings.get(index).ok_or(Fault::Invalid)?.clone());
+            let string = self.string_of(self.code.strings.get(index).or_invalid()?.clone());
             self.machine.literals[index] = self.intern(string)?;
         }
-        self.machine.literals.get(index).copied().ok_or(Fault::Invalid)
+        self.machine.literals.get(index).copied().or_invalid()
     }
 
     pub fn new_array(&mut self, class: u32, lengths: &[Value]) -> Outcome<Value> {
@@ -410,6 +410,6 @@ impl<'a> Slice<'a> {
         {
             return Err(Fault::Raise(self.code.known.array_store, vec![actual]));
         }
-        self.machine.heap.get_mut(array)?.content.set(index, value).ok_or(Fault::Invalid)
+        self.machine.heap.get_mut(array)?.content.set(index, value).or_invalid()
     }
 }

@@ -131,6 +131,19 @@ enum Fault {
 
 type Outcome<T> = Result<T, Fault>;
 
+trait OrInvalid<T> {
+    fn or_invalid(self) -> Outcome<T>;
+}
+
+impl<T> OrInvalid<T> for Option<T> {
+    /// In a build for size, `ok_or` would construct and drop a [`Fault`] several times in each instruction.
+    #[inline(always)]
+    fn or_invalid(self) -> Outcome<T> {
+        let Some(value) = self else { return Err(Fault::Invalid) };
+        Ok(value)
+    }
+}
+
 impl Thread {
     /// The innermost one that is on a visible line.
     fn visible_frame<'a>(&self, code: &'a Bytecode) -> Option<(&Frame, &'a Function)> {
@@ -153,8 +166,8 @@ impl Thread {
 
     /// The function's arguments are on the stack.
     fn enter(&mut self, code: &Bytecode, function: u32) -> Outcome<()> {
-        let entered = code.functions.get(function as usize).ok_or(Fault::Invalid)?;
-        let base = self.stack.len().checked_sub(entered.parameters.into()).ok_or(Fault::Invalid)?;
+        let entered = code.functions.get(function as usize).or_invalid()?;
+        let base = self.stack.len().checked_sub(entered.parameters.into()).or_invalid()?;
         self.stack.resize(base + usize::from(entered.locals), Value::Unset);
         self.frames.push(Frame { function, next: 0, base: base as u32, line: Line::default(), stopped_on: 0 });
         Ok(())

@@ -2,7 +2,7 @@
 
 use super::heap::Content;
 use super::interpreter::Slice;
-use super::{Exit, Fault, Outcome, Stream};
+use super::{Exit, Fault, OrInvalid, Outcome, Stream};
 use crate::java::bytecode::{Element, Native, Value};
 use crate::message::message;
 
@@ -18,7 +18,7 @@ impl Slice<'_> {
         arguments[..native.arguments()].copy_from_slice(&self.thread.stack[base..]);
         self.thread.stack.truncate(base);
         if let (Native::Instantiate, [Value::Int(class), ..]) = (native, arguments) {
-            return self.call(self.class(class as u32)?.factory.ok_or(Fault::Invalid)?);
+            return self.call(self.class(class as u32)?.factory.or_invalid()?);
         }
         let result = self.evaluate(native, arguments)?;
         self.thread.stack.push(result);
@@ -65,7 +65,7 @@ impl Slice<'_> {
             (Native::FloatBits, [Float(bits), ..]) => Int(bits.cast_signed()),
             (Native::BitsFloat, [Int(bits), ..]) => Float(bits.cast_unsigned()),
             (Native::Math, [Int(function), Double(x), Double(y), ..]) => {
-                math(function, f64::from_bits(x), f64::from_bits(y)).ok_or(Fault::Invalid)?.into()
+                math(function, f64::from_bits(x), f64::from_bits(y)).or_invalid()?.into()
             }
             (Native::Print, [Int(stream), text, ..]) => {
                 let text = self.machine.heap.text(text)?;

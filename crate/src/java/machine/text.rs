@@ -5,7 +5,7 @@ use std::ops::Range;
 use super::heap::{Content, HEAP_BYTES_MAX};
 use super::interpreter::Slice;
 use super::search::Search;
-use super::{Fault, Outcome};
+use super::{Fault, OrInvalid, Outcome};
 use crate::java::bytecode::{Native, Value};
 
 impl Slice<'_> {
@@ -23,7 +23,7 @@ impl Slice<'_> {
     }
 
     fn part(&self, of: Value, range: Range<i32>) -> Outcome<Content> {
-        self.machine.heap.get(of)?.content.slice(range.start as usize..range.end as usize).ok_or(Fault::Invalid)
+        self.machine.heap.get(of)?.content.slice(range.start as usize..range.end as usize).or_invalid()
     }
 
     pub(super) fn evaluate_on_text<const N: usize>(&mut self, native: Native, arguments: [Value; N]) -> Outcome<Value> {
@@ -31,9 +31,7 @@ impl Slice<'_> {
         let (heap, known) = (&self.machine.heap, &self.code.known);
         let (result, units_read) = match (native, arguments.as_slice()) {
             (Native::Length, &[text, ..]) => (Int(heap.chars(text)?.len() as i32), 0),
-            (Native::CharAt, &[text, Int(index), ..]) => {
-                (heap.get(text)?.content.get(index as usize).ok_or(Fault::Invalid)?, 0)
-            }
+            (Native::CharAt, &[text, Int(index), ..]) => (heap.get(text)?.content.get(index as usize).or_invalid()?, 0),
             (Native::FromChars, &[chars, Int(offset), Int(count), ..]) => {
                 (self.allocate(known.string, self.part(chars, offset..offset.saturating_add(count))?), 0)
             }
@@ -42,7 +40,7 @@ impl Slice<'_> {
             }
             (Native::GetChars, &[text, Int(begin), Int(end), to, Int(at)]) => {
                 let part = self.part(text, begin..end)?;
-                self.machine.heap.get_mut(to)?.content.overwrite(at as usize, &part).ok_or(Fault::Invalid)?;
+                self.machine.heap.get_mut(to)?.content.overwrite(at as usize, &part).or_invalid()?;
                 (Value::Null, part.len())
             }
             (Native::Concat, &[first, second, ..]) => {

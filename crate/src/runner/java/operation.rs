@@ -15,8 +15,10 @@ pub(crate) enum Operation {
     /// Without a code if its shutdown hooks did not finish.
     Exited(Option<i32>),
     Called(CallId, ClientCall),
-    /// With the class of its exception, if it has failed.
+    /// With the class of its exception, if it has failed. A send that has not failed continues.
     Completed(CallId, Option<&'static str>),
+    /// A send has succeeded. With `acks=0` the offset is −1.
+    Acknowledged(CallId, TopicPartition, i64),
     /// A poll has returned these.
     Polled(Vec<ConsumerRecord>),
     /// It takes effect at that instant.
@@ -88,6 +90,7 @@ impl Operation {
     pub(super) fn of_reply(call: CallId, reply: &Reply) -> Option<Operation> {
         Some(match reply {
             Reply::Returned => return None,
+            Reply::Acked(metadata) => Operation::Acknowledged(call, metadata.partition.clone(), metadata.offset),
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => Operation::Polled(records.clone()),
             Reply::Failed(exception) | Reply::Threw(exception) => Operation::Completed(call, Some(exception.class)),
             _ => Operation::Completed(call, None),
