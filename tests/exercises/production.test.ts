@@ -26,7 +26,8 @@ const APPLICABLE: Record<string, string[]> = {
   "pass-the-poison": [...OF_SERVICES, ...OF_HANDLE, ...OF_SENDS],
   "slow-work": [...OF_SERVICES, ...OF_HANDLE],
   "worker-pool": [...OF_SERVICES, ...OF_HANDLE],
-  "copy-exactly-once": [...OF_SERVICES, ...OF_SENDS],
+  // Each transaction has one batch for a partition, and a first batch gets no retriable error.
+  "copy-exactly-once": [...OF_SERVICES, "reject", "outage"],
   outbox: [...OF_SERVICES, ...OF_SENDS, "throw"],
 };
 

@@ -10,7 +10,7 @@ relay.scheduleWithFixedDelay(() -> {
             db.delete("outbox", order);
         }
         if (isLast) relay.shutdown();
-    } catch (InterruptedException | ExecutionException e) {
+    } catch (Exception e) {
         log.warn("The row stays in the outbox", e);
     }
 }, 0, 80, TimeUnit.MILLISECONDS);
