@@ -32,7 +32,7 @@ const RESULTS: Record<string, RegExp | number> = {
   transform: /^paying for tea\npaying for milk$/,
   "stored-offsets": /^tea \{orders-0=1\}\nmilk \{orders-0=2\}$/,
   "outbox-table": /^to be sent: \{order-1=tea\}$/,
-  lag: /^orders-0: lag 3$/,
+  lag: /^orders-0: lag 3\norders-1: lag 5$/,
   keys: /^orders by partition: \{0=2, 1=3, 2=25\}$/,
   "more-partitions": /^.*\{ann=0, bob=0, kim=1\}\n.*\{ann=2, bob=0, kim=2\}$/,
   workers: /^.*b packed\n.*b sent\n.*a packed\n.*a sent$/,
