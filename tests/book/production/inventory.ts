@@ -1,0 +1,263 @@
+// Every Java program of the book, with the scenario that it must pass, or the reason why it has none.
+import { GROUP, type Inventory, RESTARTED, type Requirement, SESSION, type Scenario } from "./scenario.ts";
+
+/** `rebalance` and `pause` start a second instance. */
+const OF_PROCESS = ["crash", "shutdown", "rebalance", "pause"];
+const OF_REQUESTS = ["lost-response", "slow"];
+const OF_HANDLE = ["throw", "hang"];
+const OF_SENDS = ["reject", "outage"];
+
+const HANDLED = { handled: true };
+const allIn = (items: object, where: object): Requirement => ({ kind: "all-in", items, in: where });
+const noneIn = (items: object, where: object): Requirement => ({ kind: "none-in", items, in: where });
+const once = (items: object): Requirement => ({ kind: "no-duplicates", items });
+const same = (one: object, other: object): Requirement[] => [allIn(one, other), allIn(other, one)];
+const committed = (topic: string): Requirement => ({ kind: "committed", group: GROUP, topic });
+
+/** A job may fail under a fault, but not silently. */
+const doneOrFailed = (requirement: Requirement): Requirement[] => [
+  { ...requirement, without_faults: true },
+  { ...requirement, unless_error: true },
+];
+
+const RECORD = "ConsumerRecord<String, String> record";
+const PROCESS = `void process(${RECORD}) { handle(record); }`;
+const TRANSACTIONAL = `props.put("transactional.id", UUID.randomUUID().toString());
+  props.put("transaction.timeout.ms", 3000);`;
+const attempt = (name: string): string => `boolean ${name}(${RECORD}) {
+  try { handle(record); return true; } catch (RuntimeException e) { return false; }
+}`;
+
+const inLoop = (code: string): string => `while (running) {\n${code}}`;
+
+/** Adds `handle` after the first print statement, which stands for the work. */
+const handling = (record: string) => (code: string) => code.replace(/System\.out\.[^;]+;/, `$& handle(${record});`);
+
+const RECORDS: Scenario["records"] = [
+  [0, "a", "10"],
+  [0, "b", "20"],
+  [1, "c", "40"],
+];
+const VALID = { values: RECORDS.map(([, , value]) => value) };
+const INVALID = { values: ["bad"] };
+const WITH_INVALID: Scenario["records"] = [[0, "d", "bad"], ...RECORDS];
+const WITH_REPEAT: Scenario["records"] = [...RECORDS, [1, "a", "10"]];
+
+/** A crash loses the records that a job has in memory, as the text says. */
+const job = (changes: Partial<Scenario>): Scenario => ({
+  outputs: ["orders"],
+  faults: [...OF_REQUESTS, ...OF_SENDS],
+  requirements: doneOrFailed(allIn({ values: ["tea"] }, { topic: "orders" })),
+  ...changes,
+});
+
+/** The text says that these do not act on a failed send. */
+const IGNORES_RESULT = job({ faults: [...OF_REQUESTS, "outage"] });
+
+const atLeastOnce = (input: string, changes: Partial<Scenario> = {}): Scenario => ({
+  input,
+  records: RECORDS,
+  faults: [...OF_PROCESS, ...OF_HANDLE, ...OF_REQUESTS],
+  requirements: [allIn(VALID, HANDLED), committed(input)],
+  ...changes,
+});
+
+const AT_MOST_ONCE = atLeastOnce("orders", {
+  requirements: [once(HANDLED), { ...allIn(VALID, HANDLED), without_faults: true }],
+});
+
+const forwarding = (input: string, topic: string, changes: Partial<Scenario>): Scenario => ({
+  input,
+  records: WITH_INVALID,
+  outputs: [topic],
+  faults: [...OF_PROCESS, ...OF_HANDLE, ...OF_REQUESTS, ...OF_SENDS],
+  requirements: [
+    allIn(VALID, HANDLED),
+    ...same(INVALID, { topic }),
+    { kind: "copies", topic, from: input },
+    committed(input),
+  ],
+  ...changes,
+});
+
+const oneRowEach = (table: string, values = RECORDS.map(([, key]) => key)): Partial<Scenario> => ({
+  tables: [table],
+  requirements: [allIn({ values }, { table }), once({ table })],
+});
+
+/** The checker has no faults of a share consumer's requests. */
+const shareGroup = (input: string, { setup = "", ...changes }: Partial<Scenario>): Scenario => ({
+  input,
+  records: RECORDS,
+  client: { kind: "share-consumer", config: { "group.id": "packers", "fetch.max.wait.ms": 2000 } },
+  setup: `try (var admin = Admin.create(Map.of("bootstrap.servers", "localhost:9092"))) {
+      var earliest = new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
+      var group = new ConfigResource(ConfigResource.Type.GROUP, "packers");
+      admin.incrementalAlterConfigs(Map.of(group, List.of(earliest))).all().get();
+    }
+    props.remove("auto.offset.reset");
+    ${setup}`,
+  faults: [...OF_PROCESS, ...OF_HANDLE],
+  requirements: [allIn(VALID, HANDLED)],
+  ...changes,
+});
+
+/** By the id of the listing's lab. java-listings.test.ts checks what each prints. */
+export const LISTINGS: Inventory = {
+  "first-send": IGNORES_RESULT,
+  callback: job({
+    tables: ["failed"],
+    setup: `var record = new ProducerRecord<>("orders", "kim", "tea");
+      var failedOrders = new ConcurrentLinkedQueue<ProducerRecord<String, String>>();`,
+    complete: (code) => `${code} for (var order : failedOrders) db.put("failed", order.value(), "");`,
+    requirements: [
+      allIn({ values: ["tea"] }, { topic: "orders", table: "failed" }),
+      noneIn({ table: "failed" }, { acknowledged: true }),
+    ],
+  }),
+  partitioner: job({
+    partitions: 1,
+    tables: ["jobs"],
+    complete: (code) => `${code} db.put("jobs", "done", "");`,
+    faults: [...OF_REQUESTS, ...OF_SENDS, "retriable-error"],
+    requirements: doneOrFailed(allIn({ values: ["tea", "done"] }, { topic: "orders", table: "jobs" })),
+  }),
+  interceptor: IGNORES_RESULT,
+  "first-poll": atLeastOnce("orders", {
+    complete: handling("record"),
+    client: { config: SESSION, fixed: Object.keys(SESSION) },
+  }),
+  rewind: atLeastOnce("orders"),
+  "commit-first": { ...AT_MOST_ONCE, setup: PROCESS, complete: inLoop },
+  "process-first": atLeastOnce("payments", { setup: PROCESS, complete: inLoop }),
+  "finished-offsets": atLeastOnce("payments"),
+  "processed-ids": atLeastOnce("payments", {
+    records: WITH_REPEAT,
+    tables: ["accounts"],
+    setup: 'int balance() { return Integer.parseInt(db.rows("accounts").getOrDefault("shop", "0")); }',
+    complete: inLoop,
+    faults: [...OF_PROCESS, "throw", ...OF_REQUESTS],
+    requirements: [{ kind: "row", table: "accounts", key: "shop", value: "70" }, committed("payments")],
+  }),
+  transfer: job({
+    outputs: ["debits", "credits"],
+    setup: `var debit = new ProducerRecord<>("debits", "card-1", "20");
+      var credit = new ProducerRecord<>("credits", "card-2", "20");`,
+    faults: [...OF_PROCESS, ...OF_REQUESTS, ...OF_SENDS],
+    requirements: [
+      ...same({ topic: "debits" }, { topic: "credits" }),
+      ...doneOrFailed(allIn({ values: ["20"] }, { topic: "debits" })),
+    ],
+  }),
+  transform: atLeastOnce("orders", {
+    outputs: ["payments"],
+    setup: `${TRANSACTIONAL}
+      props.put("isolation.level", "read_committed");
+      consumer.subscribe(List.of("orders"));
+      producer.initTransactions();
+      ProducerRecord<String, String> paymentFor(${RECORD}) {
+        handle(record);
+        return new ProducerRecord<>("payments", record.value());
+      }`,
+    complete: inLoop,
+    faults: [...OF_PROCESS, ...OF_HANDLE, ...OF_REQUESTS, ...OF_SENDS],
+    requirements: [allIn(VALID, { topic: "payments" }), once({ topic: "payments" }), committed("orders")],
+  }),
+  "stored-offsets": atLeastOnce("orders", { faults: [...OF_PROCESS, "throw"], ...oneRowEach("sales", VALID.values) }),
+  "outbox-table": {
+    tables: ["orders", "outbox"],
+    client: { kind: "admin", ...RESTARTED },
+    setup: "String id = UUID.randomUUID().toString();",
+    faults: [...OF_PROCESS, "throw"],
+    requirements: same({ table: "orders" }, { table: "outbox" }),
+  },
+  lag: "It only reads offsets, so no fault applies.",
+  keys: "It demonstrates a badly chosen key.",
+  "more-partitions": "An operator runs it once, and no fault applies to an admin request.",
+  workers: atLeastOnce("parcels", {
+    records: [
+      [0, "a", "10"],
+      [0, "a", "20"],
+      [1, "b", "40"],
+    ],
+    tables: ["overtaking"],
+    setup: `static final Map<String, String> unfinished = new ConcurrentHashMap<>();
+      void callCarrier(${RECORD}) {
+        if (unfinished.put(record.key(), record.value()) != null) db.put("overtaking", record.value(), "");
+        handle(record);
+        unfinished.remove(record.key());
+      }`,
+    requirements: [allIn(VALID, HANDLED), noneIn(VALID, { table: "overtaking" }), committed("parcels")],
+  }),
+  "dead-letters": forwarding("payments", "dead-letters", {
+    setup: 'consumer.subscribe(List.of("payments"));',
+    complete: (code) => inLoop(handling("record")(code)),
+  }),
+  unreadable: atLeastOnce("payments", {
+    records: WITH_INVALID,
+    throwsWithoutFaults: true,
+    setup: `public static class Amounts implements Deserializer<String> {
+        public String deserialize(String topic, byte[] bytes) {
+          String amount = Integer.valueOf(new String(bytes)).toString();
+          if (isRegistryDown) throw new SerializationException("No schema", new IOException("Connection refused"));
+          return amount;
+        }
+      }
+      static boolean isRegistryDown;
+      isRegistryDown = db.insertIfAbsent("starts", "first", "");
+      props.put("value.deserializer", Amounts.class);
+      ${PROCESS}`,
+  }),
+  retries: atLeastOnce("parcels-retry"),
+  outage: atLeastOnce("orders", { setup: `${attempt("trySave")} boolean isDatabaseUp() { return true; }` }),
+  photos: "It only demonstrates two settings.",
+  packers: shareGroup("parcels", { complete: handling("parcel") }),
+  renewal: shareGroup("labels", { setup: `void print(${RECORD}) { handle(record); }` }),
+  acknowledgements: shareGroup("payments", {
+    records: WITH_INVALID,
+    setup: `void book(${RECORD}) throws IOException {
+      if (Integer.parseInt(record.value()) == 20 && record.deliveryCount().get() == 1) throw new IOException();
+      handle(record);
+    }`,
+  }),
+  "unique-key": shareGroup("events", { records: WITH_REPEAT, complete: handling("event"), ...oneRowEach("events") }),
+};
+
+const MISTAKE = "It is the mistake that its lesson shows.";
+const AUTO_COMMIT = "The chapter says when automatic commits skip records, and advises against them.";
+const PARSE = `void parse(${RECORD}) { Integer.parseInt(record.value()); }`;
+
+/** By the lesson, the client and the knob values. */
+export const LESSONS: Inventory = {
+  "at-least-once Consumer partial": MISTAKE,
+  "at-least-once Consumer each": atLeastOnce("payments"),
+  "at-least-once Consumer batch": atLeastOnce("payments"),
+  "at-most-once Consumer before": AT_MOST_ONCE,
+  "at-most-once Consumer after": atLeastOnce("orders"),
+  "at-most-once Consumer auto": AUTO_COMMIT,
+  "auto-commit Consumer poll": MISTAKE,
+  "auto-commit Consumer close": MISTAKE,
+  "auto-commit Consumer crash": AUTO_COMMIT,
+  "database-writes App none": MISTAKE,
+  "database-writes App offsets": atLeastOnce("orders", {
+    faults: [...OF_PROCESS, ...OF_HANDLE],
+    ...oneRowEach("sales"),
+  }),
+  "database-writes App key": atLeastOnce("orders", { setup: TRANSACTIONAL, ...oneRowEach("sales") }),
+  "poison-record Ledger restart": MISTAKE,
+  "poison-record Ledger skip": atLeastOnce("payments", { records: WITH_INVALID, setup: PARSE }),
+  "poison-record Ledger dead-letter": forwarding("payments", "payments.dlt", { setup: PARSE }),
+  "retry-topics Tracker in-place": atLeastOnce("parcels", { setup: attempt("tryHandle") }),
+  "retry-topics Tracker topic": forwarding("parcels", "retry", {
+    setup: `boolean tryHandle(${RECORD}) {
+      if (record.value().equals("bad")) return false;
+      handle(record);
+      return true;
+    }`,
+  }),
+  "retry-topics Retrier topic": atLeastOnce("retry"),
+  "worker-threads Shipping any queued": MISTAKE,
+  "worker-threads Shipping any finished": MISTAKE,
+  "worker-threads Shipping key queued": MISTAKE,
+  "worker-threads Shipping key finished": atLeastOnce("shipments"),
+};
