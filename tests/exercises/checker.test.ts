@@ -35,7 +35,9 @@ const CAUSES: Record<string, RegExp> = {
 };
 
 const faultsOf = ({ causes }: Failure): string[] =>
-  causes.flatMap(({ en }) => Object.keys(CAUSES).filter((fault) => CAUSES[fault]?.test(en)));
+  causes.flatMap(({ en }) =>
+    Object.keys(CAUSES).filter((fault) => CAUSES[fault]?.test(en.replace("A second fault followed. ", ""))),
+  );
 
 function assertReplays(exercise: Exercise, text: string, { actions, us }: Failure): void {
   const session = openProgram(exercise, text, actions);

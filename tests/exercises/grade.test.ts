@@ -101,7 +101,7 @@ for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [s
         ["no-such-exercise", RIGHT],
         ["hello", RIGHT],
         [RIGHT, "outbox"],
-        ["outbox", "class/empty"],
+        ["outbox", RIGHT, "class/empty"],
       ]) {
         const { status, stdout, stderr } = grade(...args);
         assert.deepEqual({ args, status, stdout }, { args, status: 2, stdout: "" });

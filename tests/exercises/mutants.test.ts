@@ -9,7 +9,10 @@ import { Session } from "../../www/pkg/steplog.js";
 import { type Exercise, check, exercises } from "./exercises.ts";
 import { mutantsOf } from "./mutants.ts";
 
-const EXPLAINED = parse(readFileSync(new URL("mutants.toml", import.meta.url), "utf8"));
+const EXPLAINED = parse(readFileSync(new URL("mutants.toml", import.meta.url), "utf8")) as Record<
+  string,
+  { mutants: string[] }[]
+>;
 
 function compiles({ bytes }: Exercise, text: string): boolean {
   const session = new Session(bytes, undefined, {});
@@ -30,5 +33,5 @@ for (const exercise of exercises)
     const passing = mutants.filter(([, text]) => !check(exercise, text).failure).map(([name]) => name);
     t.diagnostic(`${mutants.length} mutants compile, and ${passing.length} pass`);
     assert.ok(passing.length < mutants.length);
-    assert.deepEqual(passing.sort(), Object.keys(EXPLAINED[exercise.name] ?? {}).sort());
+    assert.deepEqual(passing.sort(), EXPLAINED[exercise.name]?.flatMap(({ mutants }) => mutants).sort());
   });

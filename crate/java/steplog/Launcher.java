@@ -37,12 +37,12 @@ public final class Launcher {
         Threads.signal();
     }
     /** Tells an exercise's checker, because the process may keep running. */
-    private static native void uncaught(String thread, String stackTrace);
+    private static native void uncaught(String thread, String type, String stackTrace);
     private static void report(Thread thread, Throwable thrown) {
         try {
-            uncaught(thread.getName(), Throwable.describeTrace(thrown));
+            uncaught(thread.getName(), thrown.getClass().getSimpleName(), Throwable.describeTrace(thrown));
         } catch (Throwable ofToString) {
-            uncaught(thread.getName(), thrown.getClass().getName());
+            uncaught(thread.getName(), thrown.getClass().getSimpleName(), thrown.getClass().getName());
         }
         Thread.UncaughtExceptionHandler handler = thread.handler != null ? thread.handler : Thread.defaultHandler;
         try {

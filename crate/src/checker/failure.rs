@@ -72,7 +72,8 @@ impl Failure {
         };
         let call =
             call.or(concerned).or_else(|| steps.iter().rev().filter(|it| it.concerns(item)).find_map(Step::call));
-        let mut causes: Vec<_> = trial.points.iter().map(|point| cause(point, item)).collect();
+        let is_named = matches!(problem, Problem::Unmet(Unmet::Requirement { item: named, .. }) if item == Some(named));
+        let mut causes: Vec<_> = trial.points.iter().map(|point| cause(point, item, is_named)).collect();
         if let [first, second] = causes.as_mut_slice() {
             *second = if first == second { message!("check-again") } else { message!("check-later", cause = *second) };
         } else if causes.is_empty() {
@@ -148,7 +149,8 @@ fn describe(problem: &Problem) -> Message {
     }
 }
 
-fn cause(point: &Point, item: Option<&str>) -> Message {
+/// `is_named` says whether the sentence before it is about the item.
+fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
     // What a crash prevents matters most for the item.
     let mut prevented = point
         .run
@@ -158,34 +160,29 @@ fn cause(point: &Point, item: Option<&str>) -> Message {
     let has_response = step.is_none_or(|step| !matches!(step.kind, StepKind::Produce { has_response: false, .. }));
     let record = excerpt(step.and_then(|step| step.items.first()).map_or("", String::as_str));
     let steps = [step, point.previous.as_ref()];
-    let is_alone = steps.iter().flatten().all(|step| step.concerns(item) || step.items.is_empty());
+    let is_alone = is_named && steps.iter().flatten().all(|step| step.concerns(item) || step.items.is_empty());
     let [step, previous] = steps.map(|step| step.map(|step| phrase(step, item, is_alone)));
-    match (point.fault, previous, step) {
-        (ExerciseFault::Crash, Some(after), Some(before)) => message!("check-crash-between", after, before),
-        (ExerciseFault::Crash, None, Some(before)) => message!("check-crash-before", before),
-        (ExerciseFault::Crash, after, None) => message!("check-crash-after", after = after.unwrap_or_else(produced)),
-        (fault, _, step) => {
-            let step = step.unwrap_or_else(produced);
-            match fault {
-                ExerciseFault::LostResponse if has_response => message!("check-lost-response", step),
-                ExerciseFault::LostResponse => message!("check-connection-closed", step),
-                ExerciseFault::Hang => message!("check-hang", record, seconds = LONG_FAULT.as_ms() / 1000),
-                ExerciseFault::RetriableError => message!("check-retriable-error", record),
-                ExerciseFault::Reject => message!("check-reject", record),
-                ExerciseFault::Outage => message!("check-outage", seconds = LONG_FAULT.as_ms() / 1000),
-                ExerciseFault::Failover => message!("check-failover"),
-                ExerciseFault::Shutdown => message!("check-shutdown", step),
-                ExerciseFault::Slow => message!("check-slow", seconds = RESPONSE_DELAY.as_ms() / 1000, step),
-                ExerciseFault::Throw => message!("check-throw", step),
-                ExerciseFault::Pause => message!("check-pause", step),
-                _ => message!("check-rebalance", step),
-            }
-        }
+    let Some(step) = step else {
+        return message!("check-crash-after", after = Message::list(Vec::from_iter(previous)));
+    };
+    match point.fault {
+        ExerciseFault::Crash => match previous {
+            Some(after) => message!("check-crash-between", after, before = step),
+            None => message!("check-crash-before", before = step),
+        },
+        ExerciseFault::LostResponse if has_response => message!("check-lost-response", step),
+        ExerciseFault::LostResponse => message!("check-connection-closed", step),
+        ExerciseFault::Hang => message!("check-hang", record, seconds = LONG_FAULT.as_ms() / 1000),
+        ExerciseFault::RetriableError => message!("check-retriable-error", record),
+        ExerciseFault::Reject => message!("check-reject", record),
+        ExerciseFault::Outage => message!("check-outage", seconds = LONG_FAULT.as_ms() / 1000),
+        ExerciseFault::Failover => message!("check-failover"),
+        ExerciseFault::Shutdown => message!("check-shutdown", step),
+        ExerciseFault::Slow => message!("check-slow", seconds = RESPONSE_DELAY.as_ms() / 1000, step),
+        ExerciseFault::Throw => message!("check-throw", step),
+        ExerciseFault::Pause => message!("check-pause", step),
+        ExerciseFault::Rebalance => message!("check-rebalance", step),
     }
-}
-
-fn produced() -> Message {
-    message!("check-step-produce")
 }
 
 /// A clause in the past tense. The item that the problem names is "it" if the sentence has no other.
@@ -203,7 +200,8 @@ fn phrase(step: &Step, item: Option<&str>, is_alone: bool) -> Message {
         StepKind::Write { table, value: None } => message!("check-step-delete", who, what, table = excerpt(table)),
         StepKind::CommitDatabase => message!("check-step-commit-database", who),
         StepKind::Send => message!("check-step-send", who, what),
-        StepKind::Produce { .. } => produced(),
+        StepKind::Produce { .. } => message!("check-step-produce", what),
+        StepKind::Fail => message!("check-step-fail", who),
         StepKind::CommitOffsets if step.line.is_none() => message!("check-step-auto-commit", what),
         StepKind::CommitOffsets => message!("check-step-commit", who, what),
         StepKind::SendOffsets => message!("check-step-send-offsets", who),

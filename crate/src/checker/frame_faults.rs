@@ -27,14 +27,18 @@ struct Refusal {
     value: String,
     error: ErrorCode,
     failures: u32,
+    /// Its cause is fixed once the program has started more often than this, unless it is permanent.
+    starts_max: usize,
     /// `None` if the error is permanent.
     until: Option<Instant>,
 }
 
 impl Refusal {
-    fn applies_to(&self, request: &Step) -> bool {
+    fn applies_to(&self, request: &Step, starts: usize) -> bool {
         let StepKind::Produce { topics, is_first, .. } = &request.kind else { return false };
-        let is_over = self.until.is_some_and(|until| request.at > until || self.failures == FAILURES_MAX);
+        let is_over = self
+            .until
+            .is_some_and(|until| request.at > until || self.failures == FAILURES_MAX || starts > self.starts_max);
         // As in the choice of points.
         let is_exempt = *is_first && self.error == ErrorCode::NOT_ENOUGH_REPLICAS;
         !is_over && !is_exempt && topics.contains(&self.topic) && request.items.contains(&self.value)
@@ -51,7 +55,7 @@ pub(super) struct Affected {
 
 impl FrameFaults {
     /// The cause of a rejection is fixed at some time only if the program `is_restarted` after an error.
-    pub fn begin(&mut self, point: &Point, is_restarted: bool) {
+    pub fn begin(&mut self, point: &Point, is_restarted: bool, starts: usize) {
         let Some(step) = &point.step else { return };
         let (error, until) = match point.fault {
             ExerciseFault::LostResponse => return self.lost.extend(step.request),
@@ -65,13 +69,9 @@ impl FrameFaults {
             }
         };
         if let Some((topic, value)) = step.kind.topics().first().copied().zip(step.items.first().cloned()) {
-            self.refusals.push(Refusal { topic, value, error, failures: 0, until });
+            // It outlasts one restart, because a program may recover with other code.
+            self.refusals.push(Refusal { topic, value, error, failures: 0, starts_max: starts + 1, until });
         }
-    }
-
-    /// The program has ended, so an operator fixes what can be fixed.
-    pub fn repair(&mut self) {
-        self.refusals.retain(|refusal| refusal.until.is_none());
     }
 
     /// The value of a record that is rejected permanently, and that the program does not stop sending.
@@ -80,7 +80,7 @@ impl FrameFaults {
     }
 
     /// `requests` are the program's in this event.
-    pub fn affected(&mut self, event: &Event, requests: &[Step]) -> Vec<Affected> {
+    pub fn affected(&mut self, event: &Event, requests: &[Step], starts: usize) -> Vec<Affected> {
         let mut affected = Vec::new();
         for step in requests {
             let Some(Request { write, .. }) = step.request else { continue };
@@ -90,7 +90,7 @@ impl FrameFaults {
                     action: FrameAction::CutAfter(CONNECTION_CLOSES_AFTER),
                     is_repeat: false,
                 });
-            } else if let Some(refusal) = self.refusals.iter_mut().rfind(|refusal| refusal.applies_to(step)) {
+            } else if let Some(refusal) = self.refusals.iter_mut().rfind(|refusal| refusal.applies_to(step, starts)) {
                 affected.push(Affected {
                     write,
                     action: FrameAction::Error(refusal.error.0),

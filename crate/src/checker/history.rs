@@ -60,6 +60,7 @@ pub(super) enum Incident {
     RolledBack(Vec<String>),
     Uncaught {
         thread: String,
+        class: String,
     },
     Started,
     Exited(i32),
@@ -127,7 +128,7 @@ impl History {
         self.sources_of(item).iter().any(|record| record.offset < self.committed_offset(&record.partition))
     }
 
-    /// The fetched record with this value. Otherwise those of the last poll before the program first wrote the item.
+    /// The fetched record with this value. Otherwise the likely ones of the last poll before the program first wrote the item.
     pub fn sources_of(&self, item: &str) -> Vec<Record> {
         let mut polls: Vec<(usize, &[Record])> = Vec::new();
         for Entry { owner, incident, .. } in self.entries.iter().map(|entry| &**entry) {
@@ -137,7 +138,10 @@ impl History {
                 }
                 Incident::Polled { records, returned } => polls.push((*owner, &records[..*returned])),
                 Incident::Step(step) if step.concerns(Some(item)) => {
-                    return polls.iter().rfind(|(of, _)| of == owner).map_or_else(Vec::new, |(_, it)| it.to_vec());
+                    return polls
+                        .iter()
+                        .rfind(|(of, _)| of == owner)
+                        .map_or_else(Vec::new, |(_, it)| most_similar(it, item));
                 }
                 _ => {}
             }
@@ -277,7 +281,7 @@ impl Subject<'_> {
                 message!("history-acknowledged", what = self.among(items)?, place = place(partition, *offset))
             }
             Incident::RolledBack(items) => self.among(items).map(|_| message!("history-rolled-back"))?,
-            Incident::Uncaught { thread } => message!("history-uncaught", thread = excerpt(thread)),
+            Incident::Uncaught { thread, class } => message!("history-uncaught", thread = excerpt(thread), class),
             Incident::Started => message!("history-started"),
             Incident::Exited(code) => message!("runner-java-exit", code),
             Incident::Crashed => message!("history-crashed"),
@@ -301,9 +305,19 @@ impl Subject<'_> {
             StepKind::Produce { .. } => message!("history-produce", what),
             StepKind::EndTransaction { commits: true } => message!("history-commit-transaction"),
             StepKind::EndTransaction { commits: false } => message!("history-abort-transaction"),
-            StepKind::CommitOffsets | StepKind::SendOffsets => return None,
+            StepKind::CommitOffsets | StepKind::SendOffsets | StepKind::Fail => return None,
         })
     }
+}
+
+/// A value that is made from a record often ends as that does, as `invoice-31` and `order-31` do.
+fn most_similar(records: &[Record], item: &str) -> Vec<Record> {
+    let similarity = |record: &Record| {
+        let shared = record.value.bytes().rev().zip(item.bytes().rev()).take_while(|(one, other)| one == other).count();
+        shared.saturating_sub(1)
+    };
+    let best = records.iter().map(similarity).max();
+    records.iter().filter(|record| Some(similarity(record)) == best).cloned().collect()
 }
 
 /// The first few different ones. `None` if there is none.

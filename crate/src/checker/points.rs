@@ -46,6 +46,7 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
         // An invalid record would have been rejected the first time.
         (ExerciseFault::Reject, StepKind::Produce { .. }) if is_repeat(step) => false,
         (ExerciseFault::Slow, StepKind::Produce { has_response: false, .. }) => false,
+        (_, StepKind::Fail) => fault == ExerciseFault::Shutdown,
         (_, kind) if let Some(api) = kind.api() => fault.apis().contains(&api),
         (ExerciseFault::Crash | ExerciseFault::Shutdown | ExerciseFault::Pause, _) => true,
         (ExerciseFault::Throw, kind) => *kind != StepKind::Send,

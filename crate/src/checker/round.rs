@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use super::history::History;
 use super::points::{Point, points};
+use super::step::StepKind;
 use super::trial::{Status, Trial};
 use crate::experiment::exercise::{DataSet, Exercise, ExerciseFault};
 use crate::experiment::{Experiment, KnobValue};
@@ -20,6 +21,7 @@ const POINTS_MAX: usize = 100;
 const LATER_POINTS_MAX: usize = 9;
 const LATER_LONG_POINTS_MAX: usize = 3;
 const PAIRS_MAX: usize = 20;
+const INTERRUPTED_RETRIES: usize = 3;
 /// No further pair is tried after they have had this many events, so that a program that polls often is checked in time.
 const EVENTS_OF_PAIRS_MAX: u64 = 50_000;
 const KEYFRAMES_MAX: usize = 32;
@@ -144,7 +146,14 @@ impl Round {
             .iter()
             .enumerate()
             .flat_map(|(first, (_, next))| (0..next.len()).map(move |next| (first, next)));
-        let untried: Vec<_> = all.filter(|pair| !self.pairs.contains(pair)).collect();
+        let mut untried: Vec<_> = all.filter(|pair| !self.pairs.contains(pair)).collect();
+        // A loop that retries `while (running)` also ends at a shutdown. Chance would rarely choose that pair.
+        let interrupts_retry = |&(first, next): &(usize, usize)| {
+            self.passed[first].1[next].step.as_ref().is_some_and(|step| step.kind == StepKind::Fail)
+        };
+        if self.pairs.len() < INTERRUPTED_RETRIES && untried.iter().any(interrupts_retry) {
+            untried.retain(interrupts_retry);
+        }
         if untried.is_empty() || self.pairs.len() == PAIRS_MAX || self.events_of_pairs > EVENTS_OF_PAIRS_MAX {
             return None;
         }

@@ -43,6 +43,8 @@ pub(super) enum StepKind {
         value: Option<String>,
     },
     CommitDatabase,
+    /// The first call of a process that is about to throw an injected exception. It changes nothing.
+    Fail,
     Send,
     /// `is_first`: it has the sequence number 0 of a partition.
     Produce {
@@ -85,7 +87,11 @@ impl StepKind {
             StepKind::CommitOffsets => Some(ApiKey::OFFSET_COMMIT),
             StepKind::SendOffsets => Some(ApiKey::TXN_OFFSET_COMMIT),
             StepKind::EndTransaction { .. } => Some(ApiKey::END_TXN),
-            StepKind::Handle { .. } | StepKind::Write { .. } | StepKind::CommitDatabase | StepKind::Send => None,
+            StepKind::Handle { .. }
+            | StepKind::Write { .. }
+            | StepKind::CommitDatabase
+            | StepKind::Fail
+            | StepKind::Send => None,
         }
     }
 

@@ -4,13 +4,15 @@ use super::history::{History, Incident, Record};
 use super::step::{Call, Request, Step, StepKind, text_of};
 use crate::history::state::client_of;
 use crate::lab::Lab;
-use crate::node::{CallId, ConsumerRecord, EffectKind, Input, Instant, Note, TopicPartition};
+use crate::node::{CallId, ConsumerRecord, Duration, EffectKind, Input, Instant, Note, TopicPartition};
 use crate::runner::{ClientCall, Effect, Operation, ProgramNote};
 use crate::sim::{Event, EventKind, WriteId, peer_of};
 use crate::wire::{ApiKey, RequestFrame, without_size};
 
 /// Later ones get no faults.
 const STEPS_MAX: usize = 1_000;
+/// Less than a failing call of `handle` or `db` takes.
+const WITHIN_CALL: Duration = Duration::from_us(500);
 
 /// What is known of a process since its last start.
 #[derive(Debug, Clone, Default)]
@@ -24,6 +26,8 @@ struct Process {
     handling: Vec<(Record, Step)>,
     is_running: bool,
     has_lost_main: bool,
+    /// A call has thrown, so it may stop polling and exit.
+    has_failed: bool,
     /// Of its last poll.
     poll_line: Option<u32>,
     /// When its last poll returned, unless it is in one.
@@ -64,6 +68,8 @@ pub(super) struct ProgramTrace {
     pub unhandled: Peak,
     pub parallel: Peak,
     pub is_threaded: bool,
+    /// How many times a process has started.
+    pub starts: usize,
     /// The exception that an executor's task threw last.
     pub task_failure: Option<String>,
     /// The thread and the stack trace of the first uncaught exception, and of the last different one.
@@ -195,10 +201,10 @@ impl ProgramTrace {
             if programs.uncommitted_writes(owner).is_empty() {
                 process.in_database_transaction.clear();
             }
-            if let Some(at) = process.polled_at {
-                self.poll_gap_us.raise(now.since(at).0, at, process.poll_line);
-            }
             let lifecycle = programs.lifecycle(owner);
+            if !process.has_failed && !lifecycle.is_interrupted {
+                self.measure_poll_gap(process, now);
+            }
             self.is_threaded |= lifecycle.is_threaded;
             if std::mem::replace(&mut process.is_running, lifecycle.is_running) != lifecycle.is_running {
                 self.active_at = self.active_at.max(now);
@@ -210,6 +216,12 @@ impl ProgramTrace {
         self.processes = processes;
         self.add_stored_offsets(event);
         requests
+    }
+
+    fn measure_poll_gap(&mut self, process: &Process, now: Instant) {
+        if let Some(at) = process.polled_at {
+            self.poll_gap_us.raise(now.since(at).0, at, process.poll_line);
+        }
     }
 
     fn note_activity(&mut self, process: &mut Process, now: Instant) {
@@ -234,6 +246,7 @@ impl ProgramTrace {
             Operation::Completed(id, None) => return process.complete(*id),
             Operation::Completed(id, Some(class)) => {
                 let Some(step) = process.take_call(*id) else { return };
+                process.has_failed = true;
                 return self.history.add(step.owner, step.line, Incident::Failed(step, class));
             }
             Operation::Acknowledged(id, partition, offset) => {
@@ -252,20 +265,27 @@ impl ProgramTrace {
                 return self.push(step);
             }
             Operation::TaskFailed(exception) => return self.task_failure = Some(exception.clone()),
-            Operation::Started => Incident::Started,
+            Operation::Started => {
+                self.starts += 1;
+                Incident::Started
+            }
             Operation::Exited(code) => code.map_or(Incident::Crashed, Incident::Exited),
             Operation::RollBackDatabase => Incident::RolledBack(std::mem::take(&mut process.in_database_transaction)),
             Operation::Threw(effect) => {
                 self.note_activity(process, now);
-                Incident::Threw(process.effect_step(effect, now, line))
+                let step = process.effect_step(effect, now, line);
+                if !std::mem::replace(&mut process.has_failed, true) {
+                    self.push(Step { at: now + WITHIN_CALL, kind: StepKind::Fail, ..step.clone() });
+                }
+                Incident::Threw(step)
             }
-            Operation::Uncaught { thread, stack_trace } => {
+            Operation::Uncaught { thread, class, stack_trace } => {
                 process.has_lost_main |= thread == "main";
                 if self.uncaught.iter().all(|(_, known)| known != stack_trace) {
                     self.uncaught.truncate(1);
                     self.uncaught.push((thread.clone(), stack_trace.clone()));
                 }
-                Incident::Uncaught { thread: thread.clone() }
+                Incident::Uncaught { thread: thread.clone(), class: class.clone() }
             }
         };
         self.history.add(process.owner, line, incident);
@@ -273,7 +293,10 @@ impl ProgramTrace {
 
     fn add_call(&mut self, process: &mut Process, id: CallId, call: &ClientCall, now: Instant, line: Option<u32>) {
         let (kind, items) = match call {
-            ClientCall::Poll => return (process.polled_at, process.poll_line) = (None, line),
+            ClientCall::Poll => {
+                self.measure_poll_gap(process, now);
+                return (process.polled_at, process.poll_line) = (None, line);
+            }
             ClientCall::Seek => return process.seek_line = line,
             ClientCall::Unread(positions) => {
                 return positions.iter().for_each(|(partition, offset)| {

@@ -52,16 +52,20 @@ impl Grade<'_> {
         }
     }
 
-    /// `arguments` are the paths as given. Unless they are one file, each submission gets a row.
-    pub fn check(self, arguments: &[String], submissions: &[Submission]) -> Output {
+    /// Each path of the command line, with its files. Unless there is just one file, each gets a row.
+    pub fn check(self, arguments: Vec<(String, Vec<Submission>)>) -> Output {
         let refuse = |why: &str| Output::error(ExitStatus::Invalid, &why);
-        match submissions {
-            _ if self.variant.presentation.exercise.is_none() => self.invalid(&self.no_exercise()),
-            [] => refuse(&message!("grade-no-files", path = arguments.join(", ")).text(self.language)),
-            [Submission { path, text }] if arguments == [path.as_str()] => {
-                text.as_ref().map_or_else(|why| refuse(why), |text| self.check_one(path, text))
-            }
-            _ => self.check_each(submissions),
+        if self.variant.presentation.exercise.is_none() {
+            self.invalid(&self.no_exercise())
+        } else if let Some((path, _)) = arguments.iter().find(|(_, files)| files.is_empty()) {
+            refuse(&message!("grade-no-files", path).text(self.language))
+        } else if let [(given, files)] = &arguments[..]
+            && let [Submission { path, text }] = &files[..]
+            && path == given
+        {
+            text.as_ref().map_or_else(|why| refuse(why), |text| self.check_one(path, text))
+        } else {
+            self.check_each(&Vec::from_iter(arguments.into_iter().flat_map(|(_, files)| files)))
         }
     }
 

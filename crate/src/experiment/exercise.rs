@@ -8,7 +8,7 @@ use crate::node::Duration;
 /// Longer than a program's own wait of a minute, and shorter than a producer's default `delivery.timeout.ms`.
 pub(crate) const LONG_FAULT: Duration = Duration::from_ms(65_000);
 /// How often a repeated call or request fails. It is more than the attempts after which programs give up.
-pub(crate) const FAILURES_MAX: u32 = 25;
+pub(crate) const FAILURES_MAX: u32 = 120;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Exercise {
@@ -124,7 +124,7 @@ pub(crate) struct Requirement {
     pub text: Text,
     /// It does not apply to a run with one of these.
     pub without_faults: Vec<ExerciseFault>,
-    /// It does not apply if the program has ended with an error.
+    /// It does not apply if the program has ever exited with an error.
     pub unless_error: bool,
 }
 

@@ -127,13 +127,13 @@ pub fn explain_command(
     })
 }
 
+/// A file's path, whether it could be read, and its text or else the error.
 #[derive(Deserialize, Tsify)]
-pub struct GradedFiles {
-    /// The files and folders of the command line.
-    arguments: Vec<String>,
-    /// The path of each file, whether it could be read, and its text or else the error.
-    files: Vec<(String, bool, String)>,
-}
+pub struct GradedFile(String, bool, String);
+
+/// Each path of the command line, with its files.
+#[derive(Deserialize, Tsify)]
+pub struct GradedFiles(Vec<(String, Vec<GradedFile>)>);
 
 /// Without files or folders, it prints the starter or the solution.
 #[wasm_bindgen(js_name = gradeCommand)]
@@ -152,12 +152,14 @@ pub fn grade_command(
         json,
         language,
     });
-    let GradedFiles { arguments, files } = files.to_rust()?;
-    let submission = |(path, is_read, text)| Submission { path, text: if is_read { Ok(text) } else { Err(text) } };
+    let GradedFiles(arguments) = files.to_rust()?;
+    let submission =
+        |GradedFile(path, is_read, text)| Submission { path, text: if is_read { Ok(text) } else { Err(text) } };
+    let with_files = |(path, files): (_, Vec<_>)| (path, files.into_iter().map(submission).collect());
     output_to_js(match grade {
         Err(error) => error,
         Ok(grade) if arguments.is_empty() => grade.listing(is_solution),
-        Ok(grade) => grade.check(&arguments, &Vec::from_iter(files.into_iter().map(submission))),
+        Ok(grade) => grade.check(arguments.into_iter().map(with_files).collect()),
     })
 }
 

@@ -1,5 +1,5 @@
 // Decoding changes bytes that are not UTF-8.
-// Problem: is not an exact copy
+// Problem: is not in dead-letters with the same bytes
 // Faults: none
 consumer.subscribe(List.of("orders"));
 while (running) {

@@ -1,5 +1,5 @@
 // Copies the text that the verdict names, not the record. Any other bad record is lost.
-// Problem: is not an exact copy
+// Problem: is not in dead-letters with the same bytes
 // Faults: none
 consumer.subscribe(List.of("orders"));
 while (running) {

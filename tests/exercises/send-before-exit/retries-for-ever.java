@@ -1,5 +1,5 @@
 // A rejected record is rejected each time.
-// Problem: has sent order-1 more than 25 times
+// Problem: has sent order-1 more than 120 times
 // Faults: reject
 for (int i = 0; i < orders.size(); ) {
     try {

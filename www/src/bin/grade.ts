@@ -3,7 +3,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 
-import { type GradedFiles, gradeCommand, isJavaFile } from "../../pkg/steplog.js";
+import { type GradedFile, type GradedFiles, gradeCommand, isJavaFile } from "../../pkg/steplog.js";
 import { messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
 import { type Command, UsageError, oneOf } from "./command.js";
@@ -20,8 +20,11 @@ export const grade: Command = {
       throw new UsageError((say) => say.expectedExerciseAndFile);
     const [knobs, lang] = [knobsOf(values.knob), oneOf("--lang", values.lang, ["en", "zh"])];
     const { compiled } = loadExperiment(name, lang);
-    const files = paths.flatMap(javaFiles).map((path) => submission(path, lang));
-    return printOutput(gradeCommand(compiled, knobs, { arguments: paths, files }, solution, json, lang));
+    const files = paths.map((given): GradedFiles[number] => [
+      given,
+      javaFiles(given).map((path) => submission(path, lang)),
+    ]);
+    return printOutput(gradeCommand(compiled, knobs, files, solution, json, lang));
   },
 };
 
@@ -40,7 +43,7 @@ function javaFiles(path: string): string[] {
   }
 }
 
-function submission(path: string, language: Language): GradedFiles["files"][number] {
+function submission(path: string, language: Language): GradedFile {
   try {
     return [path, true, readJava(path, language)];
   } catch (error) {

@@ -55,10 +55,10 @@ export function verdictView(
       ${editing.button(label, show)}
       <span>${isEdited ? text.edited : summary[language]}</span>
     </p>
-    ${failure.exception ? html`<pre>${failure.exception[language]}</pre>` : nothing}
     <ol>
       ${failure.history.map((sentence) => html`<li>${withInlineCode(sentence[language])}</li>`)}
     </ol>
+    ${failure.exception ? html`<pre>${failure.exception[language]}</pre>` : nothing}
   </div>`;
 }
 

@@ -35,7 +35,7 @@ impl Trial {
         let is_restarted = self.lab.experiment().java_program(&name).is_some_and(|it| !it.restart_after.is_empty());
         let recoveries: &[Recovery] = match point.fault {
             ExerciseFault::Shutdown => &[Recovery::Restart],
-            ExerciseFault::Reject if is_restarted => &[Recovery::RestartIfUnfinished],
+            ExerciseFault::Reject if is_restarted => &[Recovery::RestartIfUnfinished; 2],
             ExerciseFault::Throw => &[Recovery::RestartIfUnfinished, Recovery::Redeploy],
             ExerciseFault::Pause => &[Recovery::Resume],
             _ => &[],
@@ -46,7 +46,7 @@ impl Trial {
             | ExerciseFault::Slow
             | ExerciseFault::RetriableError
             | ExerciseFault::Reject => {
-                self.frame_faults.begin(point, is_restarted);
+                self.frame_faults.begin(point, is_restarted, self.trace.starts);
             }
             ExerciseFault::Crash => self.plan(last, command(ClientCommand::Crash)),
             ExerciseFault::Shutdown => self.plan(last, command(ClientCommand::Close)),

@@ -217,7 +217,7 @@ impl Trial {
             self.trace.follow(owner);
         }
         let requests = self.trace.add(event, &self.lab);
-        for Affected { write, action, is_repeat } in self.frame_faults.affected(event, &requests) {
+        for Affected { write, action, is_repeat } in self.frame_faults.affected(event, &requests, self.trace.starts) {
             if !is_repeat {
                 self.before_fault = Some((event.id.ordinal, event.at));
             }
@@ -227,9 +227,6 @@ impl Trial {
                 Intervention::FrameFault(write, action),
                 &Action::Fault(Fault::Frame { write, action }),
             );
-        }
-        if self.begun_points > 0 && self.instances().any(|instance| !instance.is_running) {
-            self.frame_faults.repair();
         }
     }
 
@@ -254,11 +251,9 @@ impl Trial {
     }
 
     fn unmet(&self) -> Option<Unmet> {
-        let has_failed =
-            |it: Lifecycle<'_>| matches!(it.ending, Some(Ending::Exited { code: Some(code), .. }) if *code != 0);
         let is_waived = |it: &Requirement| {
             self.points[..self.begun_points].iter().any(|point| it.without_faults.contains(&point.fault))
-                || (it.unless_error && self.instances().any(has_failed))
+                || (it.unless_error && self.instances().any(|instance| instance.last_error.is_some()))
         };
         first_unmet(self.exercise.requirements.iter().filter(|it| !is_waived(it)), &self.lab, &self.trace)
     }

@@ -42,8 +42,8 @@ pub fn execute(Arguments { exercise, file, knobs, json, solution, lang, .. }: Ar
         text: File::java(&path, lang).map(|file| file.text).map_err(|error| error.to_message().text(lang)),
         path: path.display().to_string(),
     };
-    let submissions: Vec<_> = file.iter().flat_map(|path| java_files(Path::new(path))).map(read).collect();
-    print_output(grade.check(&file, &submissions))
+    let with_files = |path: &String| (path.clone(), java_files(Path::new(path)).into_iter().map(read).collect());
+    print_output(grade.check(file.iter().map(with_files).collect()))
 }
 
 /// Those below a folder, without hidden ones. Any other path is returned as it is, and so is a folder that cannot be read.

@@ -71,7 +71,12 @@ impl Effects<'_, '_> {
             "endTransaction" => return self.end_transaction(arguments.take()?).map(Data::Bool),
             "taskFailed" => Operation::TaskFailed(arguments.take()?).note(self.line, self.cx),
             "uncaught" => {
-                Operation::Uncaught { thread: arguments.take()?, stack_trace: arguments.take()? }.note(None, self.cx);
+                Operation::Uncaught {
+                    thread: arguments.take()?,
+                    class: arguments.take()?,
+                    stack_trace: arguments.take()?,
+                }
+                .note(None, self.cx);
             }
             _ => return None,
         }

@@ -30,6 +30,7 @@ pub(crate) enum Operation {
     TaskFailed(String),
     Uncaught {
         thread: String,
+        class: String,
         stack_trace: String,
     },
 }

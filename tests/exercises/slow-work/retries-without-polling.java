@@ -1,0 +1,21 @@
+// It backs off in the thread that must poll.
+// Problem: did not poll
+// Faults: throw
+Deque<ConsumerRecord<String, String>> queue = new ArrayDeque<>();
+CompletableFuture<Void> work = null;
+while (running) {
+    consumer.poll(Duration.ofMillis(200)).forEach(queue::add);
+    if (work != null && work.isDone()) {
+        if (work.isCompletedExceptionally()) Thread.sleep(5000);
+        else queue.remove();
+        work = null;
+    }
+    var next = queue.peek();
+    if (next == null) {
+        consumer.commitAsync();
+        consumer.resume(consumer.assignment());
+    } else {
+        consumer.pause(consumer.assignment());
+        if (work == null) work = CompletableFuture.runAsync(() -> handle(next));
+    }
+}
