@@ -308,6 +308,15 @@ test("an application opens on its flow, and one order is followed across its top
   await expect(page.getByRole("dialog")).toContainText(`to ${retries}-0 at offset 0`);
 });
 
+test("the record table shows the part of a value that differs", async ({ page, live }) => {
+  const json = (id: number): string => JSON.stringify({ schema: "x".repeat(300), order: { id } });
+  await live.send("shop", json(17), json(18), "payment received for order-1", "payment received for order-2", "short");
+  await page.goto(live.url);
+  await tab(page, "Records").click();
+  const values = async () => (await page.locator("step-records td.value").allInnerTexts()).sort();
+  await expect.poll(values).toEqual(["short", "…id:17", "…id:18", "…order-1", "…order-2"]);
+});
+
 test("an opened record stays in view when the pause brings newer ones into the table", async ({ page, live }) => {
   const rows = page.locator("step-records .row");
   await live.send("shop", "first");

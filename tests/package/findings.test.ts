@@ -332,6 +332,35 @@ describe("groups", () => {
     await expectFindings();
   });
 
+  for (const ending of ["a dead-letter topic", "a commit"])
+    test(`a record that keeps returning to its topic is reported until ${ending} ends that`, async (t) => {
+      const { newProducer, newMember, expectFindings } = await start(t, { topics: [topic, "dead"] });
+      const [producer, member] = [await newProducer(), await newMember()];
+      await producer.send(records("a"));
+      for (let round = 1; round <= 22; round++) {
+        await member.receives("a".repeat(round));
+        if (round === 20) await expectFindings();
+        await producer.send({ topic, messages: [{ value: "a", headers: { attempt: String(round) } }] });
+        await member.commit(round);
+      }
+      await member.receives("a".repeat(23));
+      await expectFindings({ kind: "republished", severity: "harm", count: 1, group, topic });
+      await (ending === "a commit" ? member.commit(23) : producer.send({ ...records("a"), topic: "dead" }));
+      await expectFindings();
+    });
+
+  for (const commitEvery of [1, 7, 100])
+    test(`a heartbeat is not republished, with a commit after every ${commitEvery}`, async (t) => {
+      const { newProducer, newMember, expectFindings } = await start(t);
+      const [producer, member] = [await newProducer(), await newMember()];
+      for (let round = 1; round <= 27; round++) {
+        await producer.send(records("a"));
+        await member.receives("a".repeat(round));
+        await expectFindings();
+        if (round % commitEvery === 0) await member.commit(round);
+      }
+    });
+
   test("a commit that never arrives counts as a commit, also for a sweep's lag", async (t) => {
     const { cluster, newProducer, newMember, expectFindings, traffic } = await start(t);
     await (await newProducer()).send(records("abc"));
@@ -345,6 +374,7 @@ describe("groups", () => {
     assert.deepEqual(traffic(), {
       written: 3,
       uncommitted: 0,
+      copies: 0,
       dropped: 0,
       fetched: 3,
       consumers: [{ group, consumed: 1, lag: 2 }],

@@ -1,5 +1,6 @@
 // The consumer that sweep.spec.ts crashes, with its set-up and its check. The first argument selects which.
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import kafkajs from "kafkajs";
 
@@ -24,8 +25,10 @@ if (role === "setup") {
     process.exitCode ||= Number(count !== 1);
   }
 } else {
-  assert.match(role, /^(commit-first|not-idempotent|correct|stalls)$/);
+  assert.match(role, /^(commit-first|not-idempotent|correct|stalls|leaves-batch)$/);
   appendFileSync("instances", process.env.STEPLOG_INSTANCE);
+  // The first process keeps its first record until the signal, however late that is.
+  const stopping = flag === "stops" && bills().length === 0 && once(process, "SIGTERM");
   // The sweep would time out if it waited for this session.
   const consumer = kafka.consumer({ groupId: "billing", sessionTimeout: 300_000, maxWaitTimeInMs: 50 });
   consumer.on(consumer.events.CRASH, () => process.exit(role === "stalls" ? 0 : 1));
@@ -38,10 +41,13 @@ if (role === "setup") {
     autoCommit: false,
     async eachMessage({ partition, message }) {
       const [order, offset] = [String(message.value), String(Number(message.offset) + 1)];
-      const commit = () => consumer.commitOffsets([{ topic, partition, offset }]);
+      const commit = (next = offset) => consumer.commitOffsets([{ topic, partition, offset: next }]);
+      await stopping;
       if (role === "commit-first") await commit();
       if (role !== "correct" || !bills().includes(order)) appendFileSync("bills", `${order}\n`);
-      if (role !== "commit-first") await commit();
+      if (stopping && role === "leaves-batch") await commit(String(orders.length));
+      else if (role !== "commit-first") await commit();
+      if (stopping) process.exit(143);
       exitAtEnd(offset);
     },
   });

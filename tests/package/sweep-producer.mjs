@@ -1,5 +1,6 @@
 // The application that sweep.spec.ts sweeps. Its arguments select its behaviour.
 import { existsSync, writeFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import kafkajs from "kafkajs";
 
 const has = (flag) => process.argv.includes(flag);
@@ -25,6 +26,8 @@ for (let count = has("many-clients") ? 100 : 0; count > 0; count--) {
 }
 for (const value of ["a", "b", "c"]) {
   const sent = producer.send({ topic: "orders", acks: has("acks-1") ? 1 : -1, messages: [{ value }] });
+  if (has("impatient") && !(await Promise.race([sent, sleep(300)])))
+    await producer.send({ topic: "orders", messages: [{ value }] });
   await (has("ignores-errors") ? sent.catch(() => {}) : sent);
 }
 await producer.disconnect();

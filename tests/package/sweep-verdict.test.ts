@@ -17,6 +17,7 @@ interface Row extends Partial<Omit<Evidence, "check" | "fault">> {
   written?: number;
   uncommitted?: number;
   dropped?: number;
+  copies?: number;
   fetched?: number;
 }
 
@@ -33,6 +34,7 @@ function evidence(kind: Kind | "none", row: Row): Evidence {
     written = 3,
     uncommitted = 0,
     dropped = 0,
+    copies = 0,
     fetched = 3,
     ...rest
   } = row;
@@ -47,10 +49,11 @@ function evidence(kind: Kind | "none", row: Row): Evidence {
     hadError: Boolean(exit),
     restarts: 0,
     hasSurvivor: false,
+    ignoredSigterm: false,
     findings: harm.map((kind) => ({ kind, severity: "harm", count: 1 }) as Finding),
     incomplete: undefined,
     requests: requests("Produce", "JoinGroup", "Fetch"),
-    traffic: { written, uncommitted, dropped, fetched, consumers },
+    traffic: { written, uncommitted, dropped, copies, fetched, consumers },
     activeGroups: 0,
     ...rest,
   };
@@ -75,6 +78,8 @@ const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run:
     ["harm that the fault always causes", "crash", { harm: ["open-transaction"] }],
     ["harm that the first run has too", "request", { harm: ["duplicate"] }, { harm: ["duplicate"] }],
     ["harm without --strict", "none", { ...service, harm: ["never-commits"], lag: [1] }],
+    ["a session that a delay ends", "slow", { harm: ["member-timed-out"] }],
+    ["copies that the first run has too", "slow", { copies: 3 }, { copies: 3 }],
     ["advice", "request", advice],
     ["advice with --strict", "none", { ...advice, isStrict: true }],
     ["a test that reads part of a topic", "none", { isStrict: true, lag: [2] }],
@@ -96,6 +101,7 @@ const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run:
     ["a service that keeps exiting", "reject", { ...service, exit: 1, restarts: 3 }],
     ["a failed check", "crash", { check: 1 }],
     ["a failed first run, despite its check", "none", { check: 0, exit: 1 }],
+    ["a record that is written twice after a delay", "slow", { copies: 1 }],
     ["a lost record", "failover", { harm: ["lost"] }],
     ["an ignored rejection", "reject", { harm: ["rejected"] }],
     ["other harm than in the first run", "request", { harm: ["lost"] }, { harm: ["duplicate"] }],
@@ -118,10 +124,12 @@ const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run:
   incomplete: [
     ["a consumer without a record", "none", { fetched: 0 }],
     ["a consumer without a record, despite a check", "crash", { fetched: 0, check: 0 }],
+    ["more copies of a heartbeat after a delay", "slow", { copies: 9 }, { copies: 3 }],
     ["no records", "none", admin],
     ["only aborted records", "none", { uncommitted: 3, dropped: 3 }],
     ["less output for the same input after a restart", "crash", { written: 2, restarts: 1 }, {}],
     ["a cached test", "request", { ...admin, requests: requests(), isHit: false, check: 0 }],
+    ["a process that ignores SIGTERM", "shutdown", { ignoredSigterm: true, check: 0 }],
     ["a process that survives", "crash", { hasSurvivor: true, lag: [2] }],
     ["a limit of the findings", "request", { incomplete: "Too many.", lag: [2] }],
     ["a limit of the findings with --strict", "none", { isStrict: true, check: 0, incomplete: "Too many." }],

@@ -50,7 +50,16 @@ test("a crash after a commit convicts a consumer that commits first, and its rep
 
   const report = pathToFileURL(join(directory, "steplog-sweep/crash-after-offsetcommit.html")).href;
   await page.goto(report);
-  await expect(page.locator(".run-note")).toContainText(/crash-after api=OffsetCommit.*killed.*billed 0 times <&>/s);
+  const note = page.locator(".run-note");
+  await expect(note).toContainText(/crash-after api=OffsetCommit.*billed 0 times <&>.*killed/s);
+  await expect(note.locator("li")).toContainText([
+    "fetched offsets 0–1",
+    "committed offset 1",
+    "not get offset 0 again",
+  ]);
+  await expect(note.locator("[aria-current=true]")).toContainText("The command crashed");
+  await expect(note.getByRole("link")).toHaveAttribute("href", /experiment=at-most-once/);
+  await expect(page.locator(".finding")).toHaveCount(0);
   // A finding can link to a lesson in Java.
   await page.goto(`${report}?experiment=at-least-once`);
   await expect(page.locator("step-lab .narration")).toBeVisible();
@@ -73,6 +82,36 @@ test("a correct consumer survives crashes, a refused commit and a second instanc
     expect(stderr).toContain(`] ${fault} api=`);
   expect(stdout).toMatch(/^`failover` applies to none of .*\n0 of 4 faults made the check fail\.\nLeft out 4/);
   expect(status).toBe(0);
+});
+
+test("a shutdown after a fetch convicts a consumer that commits the batch that it leaves", async () => {
+  const options = ["--only", "shutdown api=Fetch", "--json"];
+  const wrong = await sweepBilling(options, "leaves-batch", "stops");
+  if (isWindows) return expect(wrong).toMatchObject({ status: 2, stderr: expect.stringContaining("needs SIGTERM") });
+  expect(failures(wrong.stdout)).toEqual([["shutdown api=Fetch", "order-2 was billed 0 times <&>"]]);
+  expect(wrong.stderr).toMatch(/fetched offsets 0–1.*SIGTERM.*committed offset 2.*started the command again/s);
+  const correct = await sweepBilling(options, "correct", "stops");
+  expect(correct).toMatchObject({ status: 0, stderr: expect.stringContaining("passed: 1 restart") });
+});
+
+test("a slow response convicts a producer that sends again after its own timeout", async () => {
+  const options = [
+    "sweep",
+    "--topic=orders:1",
+    "--delay=2",
+    "--only=slow api=Produce",
+    "--",
+    process.execPath,
+    PRODUCER,
+  ];
+  const [wrong, correct] = await Promise.all(
+    ["impatient", "patient"].map((flag) => steplog(newDirectory(), ...options, "idempotent", flag)),
+  );
+  expect(wrong).toMatchObject({
+    status: 1,
+    stdout: expect.stringMatching(/extra record.* by 2 s.*Repeat: .*--delay 2/s),
+  });
+  expect(correct?.status).toBe(0);
 });
 
 test("a failover loses a record with acks=1, and none with acks=all", async () => {
@@ -235,6 +274,12 @@ test("the plan has each fault once, and a frequent API does not use up the budge
   expect([plan.length, new Set(plan).size]).toEqual([3_010, 3_010]);
   const points = ["Produce", "Produce skip=500", "Produce skip=1000", "OffsetCommit", "JoinGroup", "Metadata"];
   expect(plan.slice(0, 12)).toEqual(expect.arrayContaining(points.map((point) => `cut-after api=${point}`)));
+});
+
+test("a shutdown is planned only for fetches that delivered records, and a delay only for writes", () => {
+  loadEngine();
+  const plan = planFaults(["shutdown", "slow"], new Map([["Fetch", 90]]), [], 1).map(({ text }) => text);
+  expect(plan).toEqual(["shutdown api=Fetch", "shutdown api=Fetch ms=5", "shutdown api=Fetch ms=500"]);
 });
 
 test("each kind of fault comes before a second of any, and one that --runs leaves out is incomplete", async () => {

@@ -89,6 +89,11 @@ impl Cluster {
         &self.interceptor.counts_by_api
     }
 
+    #[cfg(target_arch = "wasm32")]
+    pub(crate) fn socket_count(&self) -> usize {
+        self.sockets.len()
+    }
+
     pub fn socket_input(&mut self, socket: SocketId, input: SocketInput) {
         match input {
             SocketInput::Open { broker } => self.open(socket, broker),

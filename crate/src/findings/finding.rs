@@ -76,6 +76,8 @@ pub enum FindingKind {
     AbortedFetched,
     /// A group has fetched records, and has never tried to commit an offset. The count is 1.
     NeverCommits,
+    /// Records that are fetched and sent again without end.
+    Republished,
 }
 
 /// Distinguishes findings of one kind that need different fixes.

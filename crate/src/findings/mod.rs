@@ -10,7 +10,10 @@ mod finding;
 mod groups;
 mod ranges;
 mod reads;
+#[cfg(target_arch = "wasm32")]
+pub(crate) mod record_events;
 mod rejections;
+mod republished;
 #[cfg(target_arch = "wasm32")]
 pub(crate) mod traffic;
 mod transactions;
@@ -24,6 +27,7 @@ use self::commits::Commits;
 use self::groups::Groups;
 use self::reads::Reads;
 use self::rejections::Rejections;
+use self::republished::Republished;
 use self::transactions::Transactions;
 use self::writes::Writes;
 use crate::broker::replica::Partition;
@@ -50,10 +54,14 @@ pub(crate) struct Findings {
     rejections: Rejections,
     aborted: Aborted,
     commits: Commits,
+    republished: Republished,
     #[cfg(target_arch = "wasm32")]
     consumers: traffic::Consumers,
     #[cfg(target_arch = "wasm32")]
     sent: traffic::SentBatches,
+    /// `None` until a sweep resets the traffic.
+    #[cfg(target_arch = "wasm32")]
+    pub record_events: Option<record_events::RecordEvents>,
 }
 
 impl Findings {
@@ -79,10 +87,15 @@ impl Findings {
             self.rejections.observe(cx, note);
             self.aborted.observe(cx, note, &self.writes);
             self.commits.observe(cx, note);
+            self.republished.observe(cx, note, &self.writes, &self.reads);
             #[cfg(target_arch = "wasm32")]
             self.consumers.observe(note);
             #[cfg(target_arch = "wasm32")]
             self.sent.observe(process, note);
+        }
+        #[cfg(target_arch = "wasm32")]
+        if let Some(events) = &mut self.record_events {
+            events.observe(cx, &self.writes);
         }
         self.rejections.report_due(cx);
         self.commits.report_due(cx);

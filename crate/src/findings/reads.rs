@@ -115,7 +115,22 @@ impl Reads {
         Some(())
     }
 
-    #[cfg(target_arch = "wasm32")]
+    pub fn is_fetched(&self, partition: &TopicPartition, offset: i64) -> bool {
+        self.readers(partition, offset).next().is_some()
+    }
+
+    /// The groups that have fetched this offset, and not committed it.
+    pub fn holders(&self, partition: &TopicPartition, offset: i64) -> impl Iterator<Item = &str> {
+        self.readers(partition, offset)
+            .filter(move |(_, progress)| progress.committed <= Some(offset))
+            .map(|(group, _)| group.as_str())
+    }
+
+    fn readers(&self, partition: &TopicPartition, offset: i64) -> impl Iterator<Item = (&String, &Progress)> {
+        let groups = self.0.get(partition).into_iter().flat_map(|reads| &reads.groups);
+        groups.filter(move |(_, progress)| progress.fetched.count_in(offset..offset + 1) > 0)
+    }
+
     pub fn committed(&self, group: &str, partition: &TopicPartition) -> Option<i64> {
         self.0.get(partition)?.groups.get(group)?.committed
     }

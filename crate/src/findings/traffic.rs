@@ -2,6 +2,7 @@
 //! needs these beside the findings.
 
 use super::Findings;
+use super::record_events::RecordEvents;
 use crate::node::{Note, Observation, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sim::ProcessId;
@@ -14,6 +15,8 @@ pub struct Traffic {
     uncommitted: usize,
     /// Records that were sent, and whose key and value are in no log, or only in such a transaction.
     dropped: usize,
+    /// Written records, outside such transactions, with the topic, key and value of an earlier one.
+    copies: usize,
     /// Including repeats.
     fetched: i64,
     consumers: Vec<ConsumerProgress>,
@@ -103,6 +106,7 @@ impl Findings {
     pub fn traffic(&self) -> Traffic {
         let (fetched, consumers) = (self.consumers.fetched, self.consumer_progress());
         let (mut uncommitted, mut dropped, mut delivered) = (0, BTreeSet::<u64>::new(), Vec::new());
+        let (mut copies, mut by_topic) = (0, BTreeMap::<String, BTreeSet<u64>>::new());
         for SentBatch { id, payloads } in self.sent.0.iter().flatten() {
             match self.writes.locate(*id) {
                 Some((_, None)) => dropped.extend(payloads.iter().copied()),
@@ -110,11 +114,16 @@ impl Findings {
                     uncommitted += payloads.len();
                     dropped.extend(payloads.iter().copied());
                 }
-                _ => delivered.push(payloads),
+                Some((partition, Some(_))) => {
+                    let known = by_topic.entry(partition.topic.clone()).or_default();
+                    copies += payloads.iter().filter(|payload| !known.insert(**payload)).count();
+                    delivered.push(payloads);
+                }
+                None => delivered.push(payloads),
             }
         }
         delivered.into_iter().flatten().for_each(|payload| _ = dropped.remove(payload));
-        Traffic { written: self.writes.written, uncommitted, dropped: dropped.len(), fetched, consumers }
+        Traffic { written: self.writes.written, uncommitted, dropped: dropped.len(), copies, fetched, consumers }
     }
 
     pub(crate) fn consumer_progress(&self) -> Vec<ConsumerProgress> {
@@ -124,6 +133,8 @@ impl Findings {
     pub fn reset_traffic(&mut self) {
         (self.consumers, self.writes.written) = (Consumers::default(), 0);
         self.sent = SentBatches(Some(Vec::new()));
+        self.record_events = Some(RecordEvents::default());
+        self.republished.forget_senders();
     }
 
     fn progress(&self, group: &str, partitions: &BTreeMap<TopicPartition, Offsets>) -> Option<ConsumerProgress> {

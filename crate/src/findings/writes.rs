@@ -138,6 +138,12 @@ impl Writes {
         self.batch_at(partition, offset)?.transaction
     }
 
+    /// Of the real client's batch that starts at this offset.
+    #[cfg(target_arch = "wasm32")]
+    pub fn record_count_at(&self, partition: &TopicPartition, offset: i64) -> Option<i64> {
+        Some(self.batch_at(partition, offset)?.records.count())
+    }
+
     /// Of the real clients' records below the high watermark.
     #[cfg(target_arch = "wasm32")]
     pub fn committed_offsets(&self, partition: &TopicPartition) -> Ranges {
@@ -151,7 +157,6 @@ impl Writes {
     }
 
     /// A batch's partition, and its base offset if it is in that log. `None` if it is forgotten, or its topic deleted.
-    #[cfg(target_arch = "wasm32")]
     pub fn locate(&self, batch: (ProcessId, u64)) -> Option<(&TopicPartition, Option<i64>)> {
         let batch = &self.batches[self.positions.get(&batch)? - self.forgotten];
         (batch.state != State::TopicDeleted).then(|| (&batch.partition, batch.is_in_log().then_some(batch.base_offset)))

@@ -12,6 +12,7 @@ use crate::disk::wasm_memory;
 use crate::embedded::{BrokerStatus, Cluster, Setup, SocketInput};
 use crate::experiment::{BadConfig, ClientKind, NodeCommand};
 use crate::findings::Finding;
+use crate::findings::record_events::RecordEvent;
 use crate::findings::traffic::{ConsumerProgress, Traffic};
 use crate::gateway::{AddressOptions, ClientAddresses};
 use crate::history::state::{self, GroupView};
@@ -203,6 +204,23 @@ impl EmbeddedCluster {
         Ok(())
     }
 
+    /// Since the traffic was reset.
+    #[wasm_bindgen(js_name = recordEvents)]
+    pub fn record_events(&mut self) -> Result<Vec<Ts<RecordEvent>>> {
+        list_to_js(self.0.findings_mut()?.record_events.as_ref().map_or(Vec::new(), |events| events.all.clone()))
+    }
+
+    /// How many responses have delivered records since the traffic was reset.
+    pub fn deliveries(&mut self) -> Result<u32> {
+        Ok(self.0.findings_mut()?.record_events.as_ref().map_or(0, |events| events.deliveries))
+    }
+
+    /// The present on a report's timeline.
+    #[wasm_bindgen(js_name = timelineUs)]
+    pub fn timeline_us(&self) -> f64 {
+        self.0.now().since(self.0.lab().begun().unwrap_or_default()).0 as f64
+    }
+
     pub fn recording(&mut self, from: usize) -> Result<Vec<u8>> {
         Ok(self.0.recording(from)?)
     }
@@ -269,6 +287,11 @@ impl EmbeddedCluster {
     #[wasm_bindgen(js_name = limitSockets)]
     pub fn limit_sockets(&mut self, count: usize) {
         self.0.limit_sockets(count);
+    }
+
+    #[wasm_bindgen(js_name = socketCount)]
+    pub fn socket_count(&self) -> usize {
+        self.0.socket_count()
     }
 
     #[wasm_bindgen(js_name = openSocket)]

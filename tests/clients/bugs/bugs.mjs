@@ -76,7 +76,34 @@ async function commitOffByOne(bug) {
   });
 }
 
+/** Leaves its batch on SIGTERM, and kafkajs then commits all of it. */
+async function leavesBatch(bug) {
+  const consumer = await subscribe();
+  await consumer.run({
+    eachBatchAutoResolve: bug,
+    async eachBatch({ batch, isRunning, resolveOffset }) {
+      for (const { key, value, offset } of batch.messages) {
+        if (!isRunning()) break;
+        await sleep(80);
+        await charge(value, key);
+        resolveOffset(offset);
+      }
+    },
+  });
+}
+
+/** Takes a late response for a failure. */
+async function resendAfterTimeout(bug) {
+  const producer = kafka.producer({ idempotent: true });
+  await producer.connect();
+  const send = () => producer.send({ topic: "orders", messages: [{ key: "order-0", value: "order-0" }] });
+  if (!(await Promise.race([send(), ...(bug ? [sleep(1_000)] : [])]))) await send();
+  await producer.disconnect();
+}
+
 const APPLICATIONS = {
+  "leaves-batch": leavesBatch,
+  "resend-after-timeout": resendAfterTimeout,
   "non-idempotent-handler": nonIdempotentHandler,
   "application-resend": applicationResend,
   "deduplication-in-memory": deduplicationInMemory,

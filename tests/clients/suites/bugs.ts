@@ -101,6 +101,18 @@ export const BUGS: Record<string, Case> = {
     check: "charged-once",
     evidence: { fault: "rebalance", text: /charged 2 times/ },
   },
+  "leaves-batch": {
+    language: "node",
+    options: "--topic orders:1 --service --idle 1 --faults shutdown --runs 2",
+    setup: "seed",
+    check: "charged-once",
+    evidence: { fault: "shutdown", text: /charged 0 times/ },
+  },
+  "resend-after-timeout": {
+    language: "node",
+    options: "--topic orders:1 --faults slow --delay 2",
+    evidence: { fault: "slow", text: /1 extra record/ },
+  },
   "commit-off-by-one": {
     language: "node",
     options: "--topic orders:1 --service --idle 1 --faults crash --runs 2",

@@ -222,7 +222,8 @@ export interface Finding {
     | "one-record-per-request"
     | "rejected"
     | "aborted-fetched"
-    | "never-commits";
+    | "never-commits"
+    | "republished";
   /** A correct application can cause `"advice"`, as with a restart or a replay. */
   severity: "harm" | "advice";
   title: string;

@@ -8,9 +8,33 @@ import { raises } from "../lab/commands.js";
 import { describeFinding, findingMessages, inReadingOrder, noFindings, severityLabel } from "../messages/findings.js";
 import type { Language } from "../messages/language.js";
 import { liveMessages } from "../messages/live.js";
-import type { RunNote } from "../report/summary.js";
+import type { HistoryEntry, RunNote } from "../report/summary.js";
 import { experimentUrl } from "../site/location.js";
 import type { RecordedRun } from "./recorded-run.js";
+
+function lessonLink(lesson: string, language: Language): TemplateResult {
+  return html`<a href=${experimentUrl(lesson, language)} target="_blank">${liveMessages[language].findings.lesson}</a>`;
+}
+
+function runNote({ title, text, output, fault, history }: RunNote, nowUs: number, language: Language): TemplateResult {
+  const row = ({ us, text }: HistoryEntry): TemplateResult =>
+    html`<li aria-current=${us === nowUs}>
+      <button @click=${raises({ do: "seek", us })}><span>${text}</span> <time>${seconds(us)}</time></button>
+    </li>`;
+  return html`<div class="run-note caution" lang="en">
+    <b>${title}</b>
+    <p>${text} ${fault ? lessonLink(fault.lesson, language) : nothing}</p>
+    ${output ? html`<pre tabindex="0">${output}</pre>` : nothing}
+    ${
+      fault
+        ? html`<ol>
+              ${history.map(row)}
+            </ol>
+            <p><small>${fault.method}</small></p>`
+        : nothing
+    }
+  </div>`;
+}
 
 export function findingsPanel(
   { recording: { findings }, state }: RecordedRun,
@@ -26,19 +50,11 @@ export function findingsPanel(
         <b>${title}</b> <time>${seconds(us)}</time>
       </button>
       <p><i>${severityLabel(finding, language)}</i> ${detail}</p>
-      ${lesson ? html`<a href=${experimentUrl(lesson, language)} target="_blank">${text.lesson}</a>` : nothing}
+      ${lesson ? lessonLink(lesson, language) : nothing}
     </li>`;
   };
   return html`<div class="entries findings" tabindex="0">
-    ${
-      note
-        ? html`<div class="run-note caution" lang="en">
-            <b>${note.title}</b>
-            <p>${note.text}</p>
-            ${note.output ? html`<pre>${note.output}</pre>` : nothing}
-          </div>`
-        : nothing
-    }
+    ${note ? runNote(note, state.position.us, language) : nothing}
     ${
       findings.length > 0
         ? html`<ol>

@@ -142,12 +142,22 @@ export const liveStyles = css`
     padding: 6px 10px 8px;
     border-radius: 8px;
   }
+  .run-note ol {
+    margin: 6px -6px;
+  }
+  .run-note li {
+    margin: 0;
+    padding: 0 6px;
+    border: 0;
+  }
   .run-note pre {
+    max-height: 90px;
+    overflow: auto;
     margin: 6px 0 0;
     font: 12px var(--_mono);
     white-space: pre-wrap;
   }
-  .finding button {
+  :is(.finding, .run-note) button {
     display: flex;
     justify-content: space-between;
     gap: 10px;
@@ -157,7 +167,7 @@ export const liveStyles = css`
     background: none;
     text-align: start;
   }
-  .finding time {
+  :is(.finding, .run-note) time {
     flex: none;
     color: var(--_accent);
     font: 12px/19px var(--_mono);

@@ -89,8 +89,10 @@ class StepLive extends Viewer<RecordedRun> {
       progressed: (fraction) => this.showProgress(fraction),
       received: () => this.requestUpdate(),
     });
+    if (this.#note) run.recording.findings = this.#note.findings;
     const { findings, endUs } = run.recording;
-    await run.seek(host ? 0 : Math.min(endUs, ...findings.map(({ us }) => us)));
+    const notable = this.#note?.fault ? [this.#note.fault] : findings;
+    await run.seek(host ? 0 : Math.min(endUs, ...notable.map(({ us }) => us)));
     [this.run, this.panel] = [run, host ? "sequence" : "findings"];
     if (!host) return;
     run.follow();
@@ -204,6 +206,7 @@ class StepLive extends Viewer<RecordedRun> {
       pictureHeading: this.#pictures.heading(run, scene, language),
       picture,
       activity:
+        this.#note?.history.findLast(({ us }) => us === run.state.position.us)?.text ||
         caption(run.recentMarks, run.state.timeline, language) ||
         (picture ? applicationMessages[language].flow.hint : text.hint),
       panels: this.#panels(run, scene, topics),

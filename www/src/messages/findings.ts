@@ -145,6 +145,11 @@ const en: Texts = {
     advice:
       "Commit after processing, or enable auto-commit and close the consumer. Ignore this if you store offsets elsewhere.",
   }),
+  republished: ({ count, client, group, partition, offset }) => ({
+    title: `${counted(count, "record")} republished without end`,
+    evidence: `Group ${group} fetched offset ${offset} of ${partition}, and ${client} then sent the same key and value again. That happened at least 20 times in a row, and has not ended.`,
+    advice: "Count the attempts in a header, and move the record to a dead-letter topic after the last.",
+  }),
   incomplete: ({ cause }) => ({ title: "The findings are incomplete", ...limitEn(cause) }),
 };
 
@@ -253,6 +258,11 @@ const zh: Texts = {
     evidence: `消费组 ${group} 拉取了消息，但在 60 秒内或消费者结束前没有提交过位移。重启后它会重复或跳过消息。`,
     advice: "请在处理之后提交，或者开启自动提交并在退出前关闭消费者。如果位移保存在别处，可以忽略这一条。",
   }),
+  republished: ({ count, client, group, partition, offset }) => ({
+    title: `${count} 条消息被无限重新发送`,
+    evidence: `消费组 ${group} 拉取 ${partition} 的位移 ${offset} 后，${client} 又发送了相同的 key 和 value。这个循环已连续出现至少 20 次，仍未结束。`,
+    advice: "请在 header 中记录尝试次数，达到上限后把消息转入死信 topic。",
+  }),
   incomplete: ({ cause }) => ({ title: "检查不完整", ...limitZh(cause) }),
 };
 
@@ -280,6 +290,7 @@ function lessonOf({ kind, cause }: Finding): string {
     rejected: "large-records",
     "aborted-fetched": "isolation-level",
     "never-commits": "at-least-once",
+    republished: "retry-topics",
     incomplete: "",
   }[kind];
 }

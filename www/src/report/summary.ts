@@ -14,11 +14,22 @@ import {
 import type { Language } from "../messages/language.js";
 import { liveMessages } from "../messages/live.js";
 
+export interface HistoryEntry {
+  /** On the report's timeline. */
+  us: number;
+  text: string;
+}
+
 /** What a sweep knows about a run, and its recording does not show. */
 export interface RunNote {
   title: string;
   text: string;
   output: string;
+  /** Undefined if no fault happened. */
+  fault: { us: number; lesson: string; method: string } | undefined;
+  history: HistoryEntry[];
+  /** They replace the recording's, which include those that the sweep and its check have caused. */
+  findings: Finding[];
 }
 
 export function summaryHtml(title: string, findings: Finding[], note: RunNote | undefined, language: Language): string {
@@ -27,9 +38,10 @@ export function summaryHtml(title: string, findings: Finding[], note: RunNote | 
     const { title, detail } = describeFinding(finding, findingMessages[language]);
     return `<li><b>${escape(title)}</b> <time>${seconds(finding.us)}</time><p><i>${severityLabel(finding, language)}</i> ${escape(detail)}</p></li>`;
   });
+  const history = note?.history.map(({ us, text }) => `<li><time>${seconds(us)}</time> ${escape(text)}</li>`).join("");
   return `<main id="summary">
 <h1>${title}</h1>
-${note ? `<h2>${escape(note.title)}</h2><p>${escape(note.text)}</p><pre>${escape(note.output)}</pre>` : ""}
+${note ? `<h2>${escape(note.title)}</h2><p>${escape(note.text)}</p><pre>${escape(note.output)}</pre><ol>${history}</ol>` : ""}
 <h2>${findingsHeading(findings, language)}</h2>
 ${items.length > 0 ? `<ol>${items.join("\n")}</ol>` : `<p>${noFindings[language]}</p>`}
 <p>${text.report.needsScripts}</p>

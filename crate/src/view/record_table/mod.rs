@@ -18,9 +18,11 @@ use crate::node::TopicPartition;
 use crate::record::Record;
 use crate::sorting::SharedSort;
 
-/// How much of a key, a value or a header a row has.
+/// How much of a key or a header a row has.
 const ROW_BYTES_MAX: usize = 200;
-/// The same, if one record is requested.
+/// Values often differ only after a long envelope, which the page leaves out.
+const ROW_VALUE_BYTES_MAX: usize = 4 << 10;
+/// The limit of each, if one record is requested.
 const RECORD_BYTES_MAX: usize = 64 << 10;
 const ROW_HEADERS_MAX: usize = 100;
 
@@ -194,7 +196,7 @@ impl<'a> Found<'a> {
             us: self.history.append_times.get(record.offset).map_or(0, |at| since(begun, at)),
             timestamp: record.timestamp as f64,
             key: payload(record.key),
-            value: payload(record.value),
+            value: record.value.map(|bytes| Payload::new(bytes, bytes_max.max(ROW_VALUE_BYTES_MAX))),
             headers: record.headers().take(ROW_HEADERS_MAX).map(header).collect(),
             header_count: record.headers().count(),
             view,

@@ -25,6 +25,11 @@ export class Activity {
     [this.#state, this.#workAtStart] = ["", this.#count(WORK)];
   }
 
+  /** The idle time begins again. */
+  touch(): void {
+    this.#state = "";
+  }
+
   /** Whether nothing has produced, fetched or joined a group since `reset`. */
   get isStarting(): boolean {
     return this.#count(WORK) === this.#workAtStart;

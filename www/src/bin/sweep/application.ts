@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Cluster } from "../../cluster/cluster.js";
 import { Activity } from "./activity.js";
 import { Child, type Outcome } from "./child.js";
+import type { Step } from "./history.js";
 import type { Sweep } from "./settings.js";
 
 /** For the brokers to handle what a process sent just before its end. */
@@ -28,9 +29,13 @@ interface Intervention {
 export class Application {
   /** Whether an instance has exited with an error. */
   hadError = false;
-  /** After exits and crashes. */
+  /** After exits, crashes and shutdowns. */
   restarts = 0;
   hasSurvivor = false;
+  /** Whether a shutdown needed SIGKILL. */
+  ignoredSigterm = false;
+  /** The fault, and what followed it. */
+  readonly steps: Step[] = [];
   /** How many groups had members when it became idle. */
   activeGroups = 0;
   readonly #sweep: Sweep;
@@ -79,11 +84,15 @@ export class Application {
       await sleep(1, undefined, { signal });
       const wasHit = fault?.isHit;
       await fault?.causeIfDue(this, this.#sweep);
-      if (fault?.isHit !== wasHit) this.#deadline = performance.now() + timeoutMs;
+      if (fault?.isHit !== wasHit) {
+        this.#deadline = performance.now() + timeoutMs;
+        this.#activity.touch();
+      }
       for (const [child, instance] of [...this.#running].filter(([{ hasExited }]) => hasExited)) {
         await this.#end(child);
         if (child.failure) this.hadError = true;
         else if (!mustRun) continue;
+        if (fault?.isHit) this.addStep(`The command ${child.failure ?? "exited with 0"}.`);
         if (mayRestart && fault?.isHit && ++exits <= RESTARTS_MAX) await this.#restart(instance);
         else if (child.failure) return child.failure;
       }
@@ -97,9 +106,26 @@ export class Application {
     return undefined;
   }
 
-  /** `disconnects` resolves to whether the client that caused the crash has closed its connection. */
-  async crash(disconnects: () => Promise<boolean>): Promise<void> {
+  get isRunning(): boolean {
+    return [...this.#running.keys()].some(({ hasExited }) => !hasExited);
+  }
+
+  addStep(text: string, isStart = false): void {
+    this.steps.push({ us: this.#cluster.loop.engine.timelineUs(), text, isStart });
+  }
+
+  /** Any exit status is accepted: a JVM has 143 after its shutdown hooks. */
+  async shutDown(disconnects: () => Promise<boolean>): Promise<void> {
+    const { timeoutMs, signal } = this.#sweep;
+    for (const child of this.#running.keys()) this.ignoredSigterm ||= !(await child.terminate(timeoutMs, signal));
+    const step = this.ignoredSigterm ? "The command was still running, and got SIGKILL." : "The command exited.";
+    await this.crash(step, disconnects);
+  }
+
+  /** `disconnects` resolves to whether the command's connections have closed. */
+  async crash(step: string, disconnects: () => Promise<boolean>): Promise<void> {
     const ended = await Promise.all([...this.#running.keys()].map((child) => this.#end(child, 0)));
+    this.addStep(step);
     this.hasSurvivor = ended.includes(false) || !(await disconnects());
     if (!this.hasSurvivor) await this.#restart(0);
   }
@@ -131,6 +157,7 @@ export class Application {
   async #restart(instance: number): Promise<void> {
     this.restarts++;
     if (this.#running.size === 0) await this.expireMembers();
+    this.addStep("The sweep started the command again.", true);
     await this.#start(instance);
   }
 

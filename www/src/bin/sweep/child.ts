@@ -7,11 +7,12 @@ import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { UsageError } from "../command.js";
-import { processGroupsOf } from "./process-groups.js";
+import { processGroupsOf, rootsOf, sendSignal } from "./process-groups.js";
 
 const OUTPUT_CHARACTERS_MAX = 1 << 20;
 /** From SIGTERM to SIGKILL. */
 const GRACE_MS = 2_000;
+const POLL_MS = 20;
 
 const isWindows = process.platform === "win32";
 
@@ -87,6 +88,25 @@ export class Child {
     if (!isWindows) this.#signalAll(isPaused ? "SIGSTOP" : "SIGCONT");
   }
 
+  /**
+   * Sends SIGTERM to the process, and to each descendant whose parent has exited. So an application gets it once, whether
+   * its wrapper forwards it or exits. Resolves to whether all have exited in time.
+   */
+  async terminate(ms: number, signal: AbortSignal): Promise<boolean> {
+    const signalled = new Set<number>();
+    for (const deadline = performance.now() + ms; performance.now() < deadline;) {
+      this.#signalAll(0);
+      const roots = rootsOf(this.#groups);
+      if (roots.length === 0) return true;
+      for (const root of roots.filter((root) => !signalled.has(root))) {
+        signalled.add(root);
+        sendSignal(root, "SIGTERM");
+      }
+      await sleep(POLL_MS, undefined, { signal });
+    }
+    return false;
+  }
+
   /** SIGTERM, and SIGKILL after `graceMs`. With 0, only SIGKILL. Resolves to whether its output had ended by then. */
   async end(graceMs = GRACE_MS): Promise<boolean> {
     this.#signalAll(graceMs > 0 ? "SIGTERM" : "SIGKILL");
@@ -99,19 +119,13 @@ export class Child {
     return isClosed;
   }
 
-  #signalAll(signal: NodeJS.Signals): void {
+  /** 0 only updates the groups. */
+  #signalAll(signal: NodeJS.Signals | 0): void {
     const { pid, exitCode } = this.#process;
     if (pid === undefined) return;
     if (!isWindows) for (const group of processGroupsOf(pid)) this.#groups.add(group);
     else if (exitCode === null) spawnSync("taskkill", ["/pid", String(pid), "/t", "/f"]);
-    for (const group of this.#groups) {
-      try {
-        process.kill(-group, signal);
-      } catch {
-        // It has no process left.
-        this.#groups.delete(group);
-      }
-    }
+    for (const group of this.#groups) if (!sendSignal(-group, signal)) this.#groups.delete(group);
   }
 }
 

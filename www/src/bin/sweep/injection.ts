@@ -7,7 +7,7 @@ import type { InjectedFault } from "../../cluster/types.js";
 import { messageOf } from "../../error-message.js";
 import { UsageError } from "../command.js";
 import type { Application } from "./application.js";
-import { FAILOVER_HOLD_MS, type Fault } from "./fault.js";
+import { FAILOVER_HOLD_MS, type Delivery, type Fault, SHUTDOWN_HOLD_MS } from "./fault.js";
 import type { Sweep } from "./settings.js";
 
 /** How long a leader takes records without its followers. They stay in the ISR. */
@@ -18,50 +18,98 @@ const PAUSE_MIN_MS = 3_000;
 const DISCONNECT_POLLS_MAX = 200;
 const POLL_MS = 10;
 
+type Trigger = Pick<InjectedFault, "hits" | "cancel">;
+
+function afterDelivery({ loop }: Cluster, api: string, { skip, ms }: Delivery): Trigger {
+  let due: number | undefined;
+  return {
+    get hits() {
+      if (loop.engine.deliveries() > skip && loop.engine.requestCounts().some((sent) => sent.api === api))
+        due ??= performance.now() + ms;
+      return Number(due !== undefined && performance.now() >= due);
+    },
+    cancel: () => Promise.resolve(),
+  };
+}
+
+async function soon(holds: () => boolean | Promise<boolean>): Promise<boolean> {
+  for (let polls = 0; polls < DISCONNECT_POLLS_MAX; polls++) {
+    await sleep(POLL_MS);
+    if (await holds()) return true;
+  }
+  return false;
+}
+
+function stepOf({ kind, api, text, trigger }: Fault, { delayMs }: Sweep): string {
+  const when = typeof trigger === "function" ? `during the ${api} request` : `${trigger.ms} ms after a fetch`;
+  return {
+    request: `The sweep injected ${text}.`,
+    reject: `The sweep made the ${api} request fail.`,
+    crash: `The command crashed: the sweep killed it ${when}.`,
+    shutdown: `The sweep sent SIGTERM ${when}.`,
+    slow: `The sweep delayed the ${api} request by ${delayMs / 1000} s.`,
+    rebalance: "The sweep started a second instance.",
+    failover: "The sweep paused the followers, and then killed the leader.",
+  }[kind];
+}
+
 export class Injection {
   /** Whether the fault has happened. */
   isHit = false;
   readonly #fault: Fault;
   readonly #cluster: Cluster;
-  readonly #trigger: InjectedFault;
+  readonly #trigger: Trigger;
+  /** Those that a daemon of the set-up keeps open. */
+  readonly #otherSockets: number;
   #isArmed = true;
 
-  static async arm(fault: Fault, cluster: Cluster): Promise<Injection> {
-    const trigger = await cluster.inject(fault.trigger).catch((cause: unknown) => {
+  static async arm(fault: Fault, cluster: Cluster, { delayMs }: Sweep): Promise<Injection> {
+    if (typeof fault.trigger !== "function")
+      return new Injection(fault, cluster, afterDelivery(cluster, fault.api, fault.trigger));
+    const trigger = await cluster.inject(fault.trigger(delayMs)).catch((cause: unknown) => {
       throw new UsageError(`--only ${fault.text}: ${messageOf(cause)}`, { cause });
     });
     return new Injection(fault, cluster, trigger);
   }
 
-  private constructor(fault: Fault, cluster: Cluster, trigger: InjectedFault) {
+  private constructor(fault: Fault, cluster: Cluster, trigger: Trigger) {
     this.#fault = fault;
     this.#cluster = cluster;
     this.#trigger = trigger;
+    this.#otherSockets = cluster.loop.engine.socketCount();
   }
 
   async causeIfDue(application: Application, sweep: Sweep): Promise<void> {
     if (!this.#isArmed || this.#trigger.hits === 0) return;
-    [this.#isArmed, this.isHit] = [false, true];
     const { kind } = this.#fault;
-    if (kind === "crash") await application.crash(() => this.#disconnects());
+    if (kind === "shutdown" && !application.isRunning) return;
+    [this.#isArmed, this.isHit] = [false, true];
+    const step = stepOf(this.#fault, sweep);
+    if (kind === "crash") return application.crash(step, () => soon(() => this.#hasSenderDisconnected()));
+    application.addStep(step, kind === "rebalance");
+    if (kind === "shutdown") await application.shutDown(() => this.#allDisconnect());
+    else if (kind === "slow") await sleep(sweep.delayMs, undefined, { signal: sweep.signal });
     else if (kind === "failover") await this.#failOver();
     else if (kind === "rebalance") await this.#rebalance(application, sweep);
   }
 
   /** A request fault may have matched a request that was read after the command's exit. */
-  async disarm(): Promise<void> {
-    this.isHit ||= ["request", "reject"].includes(this.#fault.kind) && this.#trigger.hits > 0;
+  async disarm(application: Application, sweep: Sweep): Promise<void> {
+    if (["request", "reject", "slow"].includes(this.#fault.kind)) await this.causeIfDue(application, sweep);
     await this.#trigger.cancel();
   }
 
   /** A crash's request gets no response, so it is pending for as long as its sender runs. */
-  async #disconnects(): Promise<boolean> {
-    for (let polls = 0; polls < DISCONNECT_POLLS_MAX; polls++) {
-      await sleep(POLL_MS);
-      const requests = await this.#cluster.requests({ api: this.#fault.api });
-      if (!requests.some(({ fault, outcome }) => fault !== null && outcome === "pending")) return true;
-    }
-    return false;
+  async #hasSenderDisconnected(): Promise<boolean> {
+    const requests = await this.#cluster.requests({ api: this.#fault.api });
+    return !requests.some(({ fault, outcome }) => fault !== null && outcome === "pending");
+  }
+
+  async #allDisconnect(): Promise<boolean> {
+    const { loop } = this.#cluster;
+    // The held write must not arrive after those of the next process.
+    await loop.advance(SHUTDOWN_HOLD_MS);
+    return soon(() => loop.engine.socketCount() <= this.#otherSockets);
   }
 
   /** The followers' pending fetches expire while the request is held, so its records reach only the leader. */

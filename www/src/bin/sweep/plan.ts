@@ -32,15 +32,21 @@ const READS = /^(ApiVersions|Metadata|FindCoordinator|OffsetForLeaderEpoch|Offse
 /** APIs whose retry can write twice or lose progress, the most likely first. Needs the engine, as the plan does. */
 export const writes = (): string[] => faultApis("lost-response");
 
-/** `requests` has the number of each API's. With `apis`, only those get faults. */
-export function planFaults(kinds: readonly Kind[], requests: Map<string, number>, apis: string[] = []): Fault[] {
+/** `requests` has the number of each API's, and `deliveries` that of responses with records. With `apis`, only those get faults. */
+export function planFaults(
+  kinds: readonly Kind[],
+  requests: Map<string, number>,
+  apis: string[] = [],
+  deliveries = 0,
+): Fault[] {
   const planned = kinds.flatMap((kind) =>
     apisOf(kind, requests)
       .filter((api) => apis.length === 0 || apis.includes(api))
       .flatMap((api) => {
         const weight = kind !== "request" || writes().includes(api) ? WRITE_WEIGHT : 1;
+        const count = kind === "shutdown" && FETCHES.includes(api) ? deliveries : (requests.get(api) ?? 0);
         return actionsOn(kind, api).flatMap(([action, ...keys], variant) =>
-          [...spreadPoints(requests.get(api) ?? 0)].map((skip, index) => ({
+          [...spreadPoints(count)].map((skip, index) => ({
             fault: createFault(action, api, skip === 0 ? keys : [...keys, `skip=${skip}`]),
             round: (index + 1) / weight,
             variant,
@@ -58,13 +64,16 @@ function apisOf(kind: Kind, requests: Map<string, number>): string[] {
   if (kind === "reject") return [...REJECTIONS.keys()];
   if (kind === "rebalance" && !JOINS.some((api) => requests.has(api))) return [];
   const sent = faultApis(kind).filter((api) => requests.has(api));
+  if (kind === "shutdown") return [...FETCHES.filter((api) => requests.has(api)), ...sent];
   // A consumer that never commits has no other steps.
-  return sent.length > 0 || kind === "failover" ? sent : FETCHES;
+  return sent.length > 0 || kind === "failover" || kind === "slow" ? sent : FETCHES;
 }
 
 /** Each is the first word of a fault, and its own keys. */
 function actionsOn(kind: Kind, api: string): [action: string, ...keys: string[]][] {
   if (kind === "crash") return [["crash-after"], ["crash-before"]];
+  // No frame shows how long the application takes for its records.
+  if (kind === "shutdown" && FETCHES.includes(api)) return [[kind], [kind, "ms=5"], [kind, "ms=500"]];
   if (kind !== "request") return [[kind]];
   const errors = ERRORS.filter(([, apis]) => apis.includes(api));
   return [

@@ -9,27 +9,16 @@ import type { Finding } from "../../cluster/types.js";
 import { messageOf } from "../../error-message.js";
 import { counted } from "../../messages/plural.js";
 import { saveReport } from "../../report/save.js";
-import type { RunNote } from "../../report/summary.js";
+import type { HistoryEntry, RunNote } from "../../report/summary.js";
 import { UsageError } from "../command.js";
 import type { Kind } from "./fault.js";
+import { noteOf } from "./note.js";
 import { type Run, tailOf } from "./run.js";
 import type { Sweep } from "./settings.js";
 import type { Verdict } from "./verdict.js";
 
-/** What a report's reader must know beside its recording. */
-const CAUSED: Record<Kind, string> = {
-  request: "The sweep injected this fault.",
-  reject: "The sweep made the broker refuse this request.",
-  crash:
-    "The sweep killed the command at this request, which Faults lists as a cut. It moved the clock ahead until the groups had removed the dead members, and started the command again.",
-  rebalance:
-    "At this request, which Faults lists as a hold, the sweep paused the command and started a second instance.",
-  failover:
-    "At this request, which Faults lists as a hold, the sweep paused the other brokers and then killed this one. It moved the clock ahead to the election.",
-};
-
-const AT_LEAST_ONCE =
-  "Idempotence does not cover what a restarted process sends again. If such copies are acceptable, let --check judge.";
+const AFTER_RESTART = "Idempotence does not cover what a restarted process sends again.";
+const LET_CHECK_JUDGE = " If such copies are acceptable, let --check judge.";
 
 /** An entry of `--json`'s `runs`. */
 export interface RunResult {
@@ -49,6 +38,8 @@ export interface RunResult {
   findings: Finding[];
   /** The end of the output of a check that has failed. */
   checkOutput: string | null;
+  /** Of the records around the fault, if the run has not passed. */
+  history: HistoryEntry[];
   repeat: string | null;
   report: string | null;
   log: string | null;
@@ -72,24 +63,26 @@ export async function resultOf(
   run: Run,
   { status, failures, findings, gaps }: Verdict,
 ): Promise<RunResult> {
-  const { fault, command, check, restarts, traffic, seconds } = run;
+  const { fault, check, restarts, traffic, seconds } = run;
   const passed = status === "passed";
+  const caveats =
+    restarts > 0 && findings.some(({ kind }) => kind === "duplicate")
+      ? [AFTER_RESTART + (check ? "" : LET_CHECK_JUDGE)]
+      : [];
   const problems = [
     ...failures,
     ...findings.map(
       ({ kind, severity, title, detail }) => `${kind}${severity === "advice" ? " (advice)" : ""}: ${title}. ${detail}`,
     ),
-    ...(!check && restarts > 0 && findings.some(({ kind }) => kind === "duplicate") ? [AT_LEAST_ONCE] : []),
+    ...caveats,
     ...gaps,
   ];
   const heading = { fault: fault?.text ?? null, hit: run.isHit };
   const isReported = fault ? !passed : problems.length > 0;
-  const note = {
-    title: headingOf(heading),
-    text: [fault && run.isHit && CAUSED[fault.kind], ...failures, ...gaps].filter(Boolean).join(" "),
-    output: stripVTControlCharacters(tailOf([check, command].find((one) => one?.failure)?.output ?? "")),
-  };
-  const path = isReported ? await save(sweep, note, run) : undefined;
+  // A long history pushes the findings out of view.
+  const titles = fault ? findings.map(({ title }) => `${title}.`) : [];
+  const note = isReported ? noteOf(run, headingOf(heading), [...failures, ...titles, ...caveats, ...gaps]) : undefined;
+  const path = note && (await save(sweep, note, run));
   return {
     ...heading,
     kind: fault?.kind ?? null,
@@ -101,6 +94,7 @@ export async function resultOf(
     problems,
     findings,
     checkOutput: check?.failure ? tailOf(check.output) : null,
+    history: note?.history ?? [],
     repeat: fault ? sweep.repeat(fault) : null,
     report: path ? `${path}.html` : null,
     log: path ? `${path}.log` : null,
@@ -113,7 +107,7 @@ async function save({ directory }: Sweep, note: RunNote, { cluster, command, che
   const words = note.title.replace(/\b(api|error)=/g, "").match(/\w+/g) ?? [];
   const path = join(directory, words.join("-").toLowerCase());
   try {
-    await saveReport(`${path}.html`, { ...copyRecording(cluster.loop.engine), note }, "en");
+    await saveReport(`${path}.html`, { ...copyRecording(cluster.loop.engine), findings: note.findings, note }, "en");
     await writeFile(`${path}.log`, check ? `${command.output}\n--- check ---\n${check.output}` : command.output);
   } catch (cause) {
     throw new UsageError(`--reports ${directory}: ${messageOf(cause)}`, { cause });
@@ -122,10 +116,17 @@ async function save({ directory }: Sweep, note: RunNote, { cluster, command, che
 }
 
 /** Without its heading. A client id or an output may have control characters. */
-export function describe({ problems, checkOutput, repeat, report, log }: RunResult): string[] {
+export function describe({ problems, checkOutput, history, repeat, report, log }: RunResult): string[] {
   const [first = [], ...others] = problems;
   const output = checkOutput ? checkOutput.split(/\r?\n/).map((line) => `| ${line}`) : [];
+  const events = history.map(({ text }, index) => `${index + 1}. ${text}`);
   const links = Object.entries({ Report: report, Output: log, Repeat: repeat });
-  const lines = [first, output, others, links.flatMap(([name, value]) => (value ? `${name}: ${value}` : []))].flat();
+  const lines = [
+    first,
+    output,
+    others,
+    events,
+    links.flatMap(([name, value]) => (value ? `${name}: ${value}` : [])),
+  ].flat();
   return lines.map((line) => stripVTControlCharacters(line).replace(/(?!\t)\p{Cc}/gu, "\ufffd"));
 }

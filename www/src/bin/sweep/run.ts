@@ -1,5 +1,6 @@
 // One run on a fresh cluster: the set-up, the command with at most one fault, and the check.
 
+import type { Finding } from "../../../pkg/steplog.js";
 import type { Cluster } from "../../cluster/cluster.js";
 import { examine } from "../../cluster/recording.js";
 import { listeningCluster } from "../cluster-options.js";
@@ -8,6 +9,7 @@ import { serveControl } from "../control-socket.js";
 import { Application, SETTLE_MS } from "./application.js";
 import { type Outcome, runToEnd } from "./child.js";
 import type { Fault } from "./fault.js";
+import type { Step } from "./history.js";
 import { Injection } from "./injection.js";
 import type { Sweep } from "./settings.js";
 import type { Evidence } from "./verdict.js";
@@ -20,6 +22,14 @@ export interface Run extends Evidence {
   command: Outcome;
   check: Outcome | undefined;
   seconds: number;
+  /** How many responses had records. */
+  deliveries: number;
+  /** Empty unless the fault has happened. */
+  steps: Step[];
+  /** The findings, as a report needs them. */
+  recordedFindings: Finding[];
+  /** When the command had ended, on a report's timeline. */
+  endUs: number;
 }
 
 export const tailOf = (output: string): string => output.trimEnd().split("\n").slice(-OUTPUT_LINES_SHOWN).join("\n");
@@ -63,14 +73,19 @@ async function execute(
   const ofSetup = countRequests();
   engine.resetTraffic();
 
-  const injection = fault && (await Injection.arm(fault, cluster));
+  const injection = fault && (await Injection.arm(fault, cluster, sweep));
   // Node exits with 0 once a consumer has stopped, and a supervisor would start the service again.
   const command = await application.run(injection, isService && baseline?.activeGroups !== 0);
   await cluster.loop.sleep(SETTLE_MS);
-  await injection?.disarm();
+  await injection?.disarm(application, sweep);
   const counts = [...countRequests()].map(([api, count]) => [api, count - (ofSetup.get(api) ?? 0)] as const);
   const [requests, examination] = [new Map(counts.filter(([, count]) => count > 0)), examine(engine)];
-  const [traffic, { hadError, restarts, hasSurvivor, activeGroups }] = [engine.traffic(), application];
+  const [traffic, { hadError, restarts, hasSurvivor, ignoredSigterm, activeGroups }] = [engine.traffic(), application];
+  const beforeCheck = {
+    deliveries: engine.deliveries(),
+    recordedFindings: engine.findings(),
+    endUs: engine.timelineUs(),
+  };
 
   let check;
   if (sweep.check !== undefined && !hasSurvivor) {
@@ -79,12 +94,15 @@ async function execute(
   }
   return {
     ...examination,
+    ...beforeCheck,
+    steps: injection?.isHit ? application.steps : [],
     command,
     check,
     requests,
     traffic,
     restarts,
     hasSurvivor,
+    ignoredSigterm,
     activeGroups,
     isService,
     isStrict,

@@ -15,6 +15,8 @@ const OTHER_KINDS = "Only requests failed. To kill the command too, pass --fault
 const APPLIES_TO: Record<Kind, string> = {
   request: "a request",
   crash: "a write or a fetch",
+  shutdown: "a write, or a fetch that delivers records",
+  slow: "a write",
   reject: "a Produce or an OffsetCommit",
   rebalance: "a member of a group",
   failover: "a Produce",
@@ -49,14 +51,18 @@ export async function runSweep(sweep: Sweep, print: Print): Promise<Summary> {
     console.error("Running the command without a fault");
     first = await runOnce(sweep, undefined, undefined, print);
     checkFirst(sweep, first.run);
-    if (first.verdict.gaps.length === 0) all = plan(sweep, first.run.requests, print);
+    if (first.verdict.gaps.length === 0) all = plan(sweep, first.run, print);
   }
   const faults = all.slice(0, sweep.runsMax);
   const tried: Tried[] = [];
+  let ignoresSigterm = false;
   for (const [index, fault] of faults.entries()) {
+    // Each would take the whole timeout.
+    if (ignoresSigterm && fault.kind === "shutdown") continue;
     console.error(`[${index + 1}/${faults.length}] ${fault.text}`);
     const { run, verdict, result } = await runOnce(sweep, fault, first?.run, print);
     tried.push({ fault, verdict, result });
+    ignoresSigterm ||= run.ignoredSigterm;
     // It could do the work of later runs.
     if (run.hasSurvivor) break;
   }
@@ -127,8 +133,8 @@ function checkFirst({ apis, isService }: Sweep, { command, check, requests }: Ru
     throw new UsageError(`--api ${absent}: the command sent only ${sent.sort().join(", ")}${didYouMean(absent, sent)}`);
 }
 
-function plan({ kinds, apis, runsMax }: Sweep, requests: Map<string, number>, print: Print): Fault[] {
-  const all = planFaults(kinds, requests, apis);
+function plan({ kinds, apis, runsMax }: Sweep, { requests, deliveries }: Run, print: Print): Fault[] {
+  const all = planFaults(kinds, requests, apis, deliveries);
   const count = [...new Set(all.map(({ api }) => api))].reduce((sum, api) => sum + (requests.get(api) ?? 0), 0);
   console.error(
     `Trying ${Math.min(all.length, runsMax)} of ${counted(all.length, "fault")} on ${counted(count, "request")}`,

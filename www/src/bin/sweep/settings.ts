@@ -14,6 +14,8 @@ export interface Sweep {
   isStrict: boolean;
   idleMs: number;
   timeoutMs: number;
+  /** Of a slow response. */
+  delayMs: number;
   cluster: ClusterOptions;
   addresses: ListenOptions;
   kinds: Kind[];

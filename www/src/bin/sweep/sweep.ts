@@ -20,6 +20,8 @@ const NOT_REPEATED = ["faults", "runs", "api", "only", "strict", "json", "junit"
 const NAME_CHARACTERS_MAX = 60;
 const RUNS_MAX = 1_000_000;
 const TIMEOUT_SECONDS_MAX = 86_400;
+/** The longest hold of a request. */
+const DELAY_SECONDS_MAX = 3_600;
 /** As a shell reports Ctrl-C. */
 const INTERRUPTED = 130;
 /** Those that end a process, and that Node can catch safely. A system ignores the names that it lacks. */
@@ -70,7 +72,7 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
   if (end === -1 || !args[end + 1])
     throw new UsageError("expected -- and then a command, e.g. steplog sweep -- node producer.js");
   const { given, values } = parse("sweep", args.slice(0, end));
-  const { runs, timeout, idle, reports, api = [], setup, check } = values;
+  const { runs, timeout, idle, delay, reports, api = [], setup, check } = values;
   if (existsSync(reports) && !statSync(reports).isDirectory())
     throw new UsageError(`--reports ${reports}: it is not a directory`);
   for (const [option, line] of Object.entries({ setup, check }))
@@ -78,6 +80,8 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
   const only = values.only === undefined ? undefined : parseFault(values.only);
   const names = values.faults.flatMap((list) => list.split(","));
   const kinds = only ? [only.kind] : [...new Set(names.map((name) => oneOf("--faults", name.trim(), KINDS)))];
+  if (kinds.includes("shutdown") && process.platform === "win32")
+    throw new UsageError("a shutdown needs SIGTERM, which Windows does not have. Use WSL, or --faults crash");
   if (kinds.includes("failover")) given.brokers ??= FAILOVER_BROKERS;
   const [cluster, command] = [clusterOptions(given), args.slice(end + 1)];
   if (kinds.includes("failover") && cluster.brokers < 2)
@@ -95,6 +99,7 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
     isStrict: values.strict ?? false,
     idleMs: 1000 * integer("--idle", idle, 1, TIMEOUT_SECONDS_MAX),
     timeoutMs: 1000 * integer("--timeout", timeout, 1, TIMEOUT_SECONDS_MAX),
+    delayMs: 1000 * integer("--delay", delay, 1, DELAY_SECONDS_MAX),
     cluster,
     addresses: listenOptions(values, cluster.brokers),
     kinds,

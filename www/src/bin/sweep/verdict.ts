@@ -10,10 +10,15 @@ import { FETCHES, JOINS, type Kind } from "./fault.js";
 const EXPECTED: Record<Kind, Finding["kind"][]> = {
   request: [],
   crash: ["open-transaction"],
+  shutdown: ["open-transaction"],
+  slow: ["member-timed-out", "fetched-again", "open-transaction", "producer-fenced"],
   reject: ["open-transaction"],
   rebalance: ["member-timed-out", "fetched-again", "producer-fenced"],
   failover: ["member-timed-out", "fetched-again"],
 };
+
+const NO_SHUTDOWN =
+  "The command did not exit after SIGTERM and was killed, so its shutdown is untested. A wrapper script must forward the signal, or use exec. If it needs longer, raise --timeout.";
 
 /** Its findings, requests and traffic end before the check. */
 export interface Evidence extends Examination {
@@ -28,8 +33,10 @@ export interface Evidence extends Examination {
   /** Whether the command has exited with an error, even if it then succeeded. */
   hadError: boolean;
   restarts: number;
-  /** Whether a process was still running after its crash. */
+  /** Whether a process was still running after its crash or shutdown. */
   hasSurvivor: boolean;
+  /** Whether a shutdown needed SIGKILL. */
+  ignoredSigterm: boolean;
   /** How many of each API the command has sent. */
   requests: Map<string, number>;
   traffic: Traffic;
@@ -53,8 +60,7 @@ export interface Verdict {
 export function judge(run: Evidence, baseline?: Evidence): Verdict {
   const { fault, command, check } = run;
   if (run.hasSurvivor) {
-    const gap =
-      "A process survived its crash, and may still be running. The command must not leave its work to a daemon or a container.";
+    const gap = `A process survived its ${fault?.kind}, and may still be running. The command must not leave its work to a daemon or a container.`;
     return { status: "incomplete", failures: [], findings: [], harm: [], gaps: [gap] };
   }
   const findings = fault ? addedHarm(run, fault.kind, baseline?.findings ?? []) : run.findings;
@@ -63,33 +69,48 @@ export function judge(run: Evidence, baseline?: Evidence): Verdict {
   const harm = new Set<string>(findings.flatMap(({ kind, severity }) => (severity === "harm" ? kind : [])));
   if (unfinished) harm.add("unfinished-work");
 
+  const copies = harm.has("duplicate") ? undefined : addedCopies(run, baseline);
+  // A heartbeat has more copies just because the run is longer.
+  const repeatsValues = Boolean(baseline?.traffic.copies);
+  if (copies && !repeatsValues) harm.add("duplicate");
+
   const isCheckAlone = fault !== undefined && check !== undefined;
   const harmFails = fault ? !check : run.isStrict;
   const hasFailed = check?.failure || (command.failure && !isCheckAlone) || (harmFails && harm.size > 0);
   const gaps = [
     missingWork(run),
+    run.ignoredSigterm && NO_SHUTDOWN,
     (!check || harmFails) && run.incomplete,
     !check && doubtfulOutput(run, baseline),
+    !check &&
+      repeatsValues &&
+      copies &&
+      `${copies} It also repeats values without a fault, so pass --check to judge that.`,
   ].flatMap((gap) => gap || []);
   const failures = [
     check?.failure && `The check ${check.failure}.`,
     command.failure && `The command ${command.failure}.`,
     unfinished,
+    !repeatsValues && copies && `${copies} A send that timed out can still succeed, so leave retries to the producer.`,
   ].flatMap((failure) => failure || []);
   const status = hasFailed ? "failed" : gaps.length > 0 ? "incomplete" : "passed";
   // If a fault has made the run fail, that explains the missing work.
   return { status, failures, findings, harm: [...harm], gaps: hasFailed && fault ? [] : gaps };
 }
 
+/** A command that has exited with an error has noticed its rejected record. */
+export const isExpected = (finding: Finding["kind"], fault: Kind, hadError: boolean): boolean =>
+  EXPECTED[fault].includes(finding) || (finding === "rejected" && hadError);
+
 /** Compares by kind, because names and offsets can differ between runs. */
 function addedHarm({ findings, hadError }: Evidence, fault: Kind, known: Finding[]): Finding[] {
   const harm = (all: Finding[], kind: string): number =>
     all.reduce((sum, one) => sum + (one.kind === kind && one.severity === "harm" ? one.count : 0), 0);
-  // A command that has exited with an error has noticed its rejected record.
-  const isExpected = ({ kind }: Finding): boolean =>
-    EXPECTED[fault].includes(kind) || (kind === "rejected" && hadError);
   return findings.filter(
-    (one) => one.severity === "harm" && !isExpected(one) && harm(findings, one.kind) > harm(known, one.kind),
+    (one) =>
+      one.severity === "harm" &&
+      !isExpected(one.kind, fault, hadError) &&
+      harm(findings, one.kind) > harm(known, one.kind),
   );
 }
 
@@ -133,6 +154,14 @@ function absentConsumer(run: Evidence, baseline: Evidence | undefined): string |
   const expected = baseline?.activeGroups ?? Number(JOINS.some((api) => run.requests.has(api)));
   if (!run.isService || run.activeGroups >= expected) return undefined;
   return "A consumer of the service stopped, and did not join its group again.";
+}
+
+/** A client may queue the application's second send until the first has succeeded, so no frame shows a retry. */
+function addedCopies({ fault, isHit, traffic }: Evidence, baseline: Evidence | undefined): string | undefined {
+  const added = fault?.kind === "slow" && isHit ? traffic.copies - (baseline?.traffic.copies ?? 0) : 0;
+  return added > 0
+    ? `The command wrote ${counted(added, "extra record")} with the key and value of an earlier one.`
+    : undefined;
 }
 
 const delivered = ({ traffic }: Evidence): number => traffic.written - traffic.uncommitted;

@@ -23,24 +23,31 @@ function fieldsOf(text: string): { path: string; name: string; value: string }[]
   }));
 }
 
-const valuesByScene = new WeakMap<Scene, Map<string, Set<string>>>();
+type Values = Map<string, Set<string>>;
 
-function valuesByPath(scene: Scene): Map<string, Set<string>> {
-  let values = valuesByScene.get(scene);
-  if (values) return values;
-  valuesByScene.set(scene, (values = new Map<string, Set<string>>()));
-  const records = scene.partitions.flatMap(({ replicas }) => replicas.flatMap(({ cells }) => cells));
-  for (const { path, value } of [...new Set(records.map((record) => record?.value ?? ""))].flatMap(fieldsOf))
+export function valuesByPath(texts: string[]): Values {
+  const values: Values = new Map();
+  for (const { path, value } of [...new Set(texts)].flatMap(fieldsOf))
     values.set(path, (values.get(path) ?? new Set<string>()).add(value));
   return values;
 }
 
-/** The field with the most values in the scene; among equals an id, or else the first. */
-export function distinguishingField(text: string, scene: Scene | undefined): Field | undefined {
+const valuesByScene = new WeakMap<Scene, Values>();
+
+export function valuesInLogs(scene: Scene): Values {
+  let values = valuesByScene.get(scene);
+  if (values) return values;
+  const records = scene.partitions.flatMap(({ replicas }) => replicas.flatMap(({ cells }) => cells));
+  valuesByScene.set(scene, (values = valuesByPath(records.map((record) => record?.value ?? ""))));
+  return values;
+}
+
+/** The field with the most `known` values; among equals an id, or else the first. */
+export function distinguishingField(text: string, known: Values | undefined): Field | undefined {
   const fields = fieldsOf(text).map(({ path, name, value }) => ({
     name,
     value,
-    values: (scene && valuesByPath(scene).get(path)) ?? new Set([value]),
+    values: known?.get(path) ?? new Set([value]),
   }));
   const rank = ({ name, values }: Field): number => 2 * values.size + Number(ID_NAME.test(name));
   return fields.sort((one, other) => rank(other) - rank(one))[0];

@@ -1,7 +1,7 @@
 // What records and partitions are called in the picture, and how wide that is.
 
 import type { CellText, ClientRole, RecordView, Scene, TopicPartition } from "../../engine/index.js";
-import { distinguishingField, type Field } from "./json-label.js";
+import { distinguishingField, valuesInLogs, type Field } from "./json-label.js";
 
 /** A longer label loses its middle, because labels usually differ at the end. */
 const LABEL_COLUMNS_MAX = 11;
@@ -69,7 +69,10 @@ function fieldLabel({ name, value, values }: Field, columns: number): string {
 export function shortLabel(record: RecordView, cells: CellText, scene?: Scene, columns = LABEL_COLUMNS_MAX): string {
   const characters = [...recordLabel(record, cells)];
   let label = characters.join("");
-  const field = cells !== "key" && columnsOf(label) > columns && distinguishingField(record.value ?? "", scene);
+  const field =
+    cells !== "key" &&
+    columnsOf(label) > columns &&
+    distinguishingField(record.value ?? "", scene && valuesInLogs(scene));
   if (field) return fieldLabel(field, columns);
   for (let head = columns - 3; head >= 0 && columnsOf(label) > columns; head--)
     label = `${characters.slice(0, head).join("")}…${characters.slice(-2).join("")}`;

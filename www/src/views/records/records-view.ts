@@ -17,6 +17,7 @@ import { shared } from "../../theme.js";
 import { partitionName } from "../cluster/labels.js";
 import { payloadLabel, recordContent } from "./record-content.js";
 import { recordsStyles } from "./records.css.js";
+import { valueLabels } from "./value-labels.js";
 
 const PAGE_ROWS = 50;
 const TYPING_PAUSE_MS = 200;
@@ -43,6 +44,7 @@ export class StepRecords extends LitElement {
   @state() private opened: RecordRow | undefined;
 
   #table: RecordTable = { rows: [], matches: 0, deleted: 0 };
+  #labels: string[] = [];
   #read = { query: "", event: -1, nextMs: 0 };
   #scrollsToOpened = false;
   #typing: ReturnType<typeof setTimeout> | undefined;
@@ -66,6 +68,7 @@ export class StepRecords extends LitElement {
     // Newer records must not push the opened one out of the table.
     if (whole && isSameQuery && this.#table.rows.every((row) => idOf(row) !== idOf(whole)))
       this.#table.rows.push(whole);
+    this.#labels = valueLabels(this.#table.rows);
     const nextMs = start + Math.max(REFRESH_MS, (performance.now() - start) / WORK_SHARE);
     this.#read = { query: JSON.stringify(query), event: position.event, nextMs };
   }
@@ -112,14 +115,14 @@ export class StepRecords extends LitElement {
             </tr>
           </thead>
           <tbody @pointerdown=${this.#holdRows}>
-            ${repeat(rows, idOf, (row) => this.#row(row))}
+            ${repeat(rows, idOf, (row, index) => this.#row(row, this.#labels[index]))}
           </tbody>
         </table>
         ${rows.length < matches ? html`<button class="more" @click=${() => (this.rows *= 2)}>${text.more}</button>` : nothing}
       </div>`;
   }
 
-  #row(row: RecordRow): TemplateResult {
+  #row(row: RecordRow, valueLabel = ""): TemplateResult {
     const text = applicationMessages[this.language].records;
     const { partition, offset, us, key, value, headers, headerCount, view } = row;
     const opened = this.opened && idOf(this.opened) === idOf(row) ? this.opened : undefined;
@@ -134,8 +137,7 @@ export class StepRecords extends LitElement {
         </td>
         <td class="key ${key ? "" : "null"}">${shortName(payloadLabel(key), END_CHARACTERS.key)}</td>
         <td class="value ${value ? "" : "null"}">
-          ${view.mark ? html`<mark>${clusterMessages[this.language].marks[view.mark]}</mark>` : nothing}
-          ${payloadLabel(value)}
+          ${view.mark ? html`<mark>${clusterMessages[this.language].marks[view.mark]}</mark>` : nothing} ${valueLabel}
         </td>
         <td class="headers">${headerCount || nothing} <span>${headerList}</span></td>
       </tr>

@@ -121,6 +121,12 @@ export const recordsStyles = css`
     color: var(--_warn);
     font: 600 11px var(--_sans);
   }
+  /* Beside the value, it would fill the column. */
+  .value mark {
+    display: table;
+    margin-top: 4px;
+    white-space: normal;
+  }
   .content td {
     padding: 8px 12px;
     background: var(--_panel);

@@ -1,0 +1,158 @@
+//! Records that circulate: a group fetches one, and it is sent again before that group commits it, time after time.
+
+use super::reads::Reads;
+use super::writes::Writes;
+use super::{ClientKey, Context, Finding, FindingKind};
+use crate::node::{Note, Observation, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::sim::ProcessId;
+
+/// Twice the default number of attempts of Spring's error handler.
+const ROUNDS_MIN: u32 = 20;
+/// A record is followed if it returns within this many others.
+const RECORDS_MAX: usize = 4_096;
+
+/// Each map is by the hash of a key and value.
+#[derive(Default)]
+pub(super) struct Republished {
+    recent: BTreeMap<u64, Chain>,
+    /// What `recent` had when it was last full.
+    older: BTreeMap<u64, Chain>,
+    reported: BTreeMap<u64, Finding>,
+}
+
+/// The records with one key and value.
+struct Chain {
+    newest: SentCopy,
+    previous: Option<SentCopy>,
+    source: Source,
+    /// Those of the rounds.
+    topics: Vec<String>,
+    /// How often in a row it has returned to one of them.
+    rounds: u32,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Source {
+    /// The `client.id` that sent the first. `None` for a sweep's set-up.
+    Once(Option<ProcessId>),
+    /// That client sent another, or one was sent before the previous one was fetched.
+    Repeating,
+}
+
+#[derive(Clone, Copy)]
+struct SentCopy {
+    client: ClientKey,
+    batch: u64,
+    index: i64,
+}
+
+impl SentCopy {
+    fn locate(self, writes: &Writes) -> Option<(&TopicPartition, i64)> {
+        let (partition, base_offset) = writes.locate((self.client.0, self.batch))?;
+        Some((partition, base_offset? + self.index))
+    }
+
+    fn is_committed_by(self, group: &str, writes: &Writes, reads: &Reads) -> bool {
+        self.locate(writes).is_some_and(|(partition, offset)| reads.committed(group, partition) > Some(offset))
+    }
+}
+
+impl Republished {
+    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note, writes: &Writes, reads: &Reads) {
+        match note {
+            Note::Observed(Observation::Batch { client, batch, partition, records, .. }) => {
+                for (index, record) in (0..).zip(records) {
+                    let copy = SentCopy { client: (cx.process, *client), batch: *batch, index };
+                    let known = self.recent.remove(&record.payload).or_else(|| self.older.remove(&record.payload));
+                    let is_new_copy = known.is_some() && !record.is_retry;
+                    let mut chain = known.unwrap_or_else(|| Chain::new(copy));
+                    if is_new_copy {
+                        let finding = chain.extend(cx, copy, &partition.topic, writes, reads);
+                        self.set_finding(cx, record.payload, finding);
+                    }
+                    if self.recent.len() == RECORDS_MAX {
+                        self.older = std::mem::take(&mut self.recent);
+                    }
+                    self.recent.insert(record.payload, Chain { newest: copy, ..chain });
+                }
+            }
+            Note::OffsetCommitted { group, .. } => self.reported.retain(|payload, finding| {
+                let chain = self.recent.get(payload).or_else(|| self.older.get(payload));
+                let has_ended = finding.group.as_ref() == Some(group)
+                    && chain.is_some_and(|chain| chain.newest.is_committed_by(group, writes, reads));
+                if has_ended {
+                    cx.withdraw(finding);
+                }
+                !has_ended
+            }),
+            _ => {}
+        }
+    }
+
+    /// Later records come from another program, even if it has the same `client.id`.
+    #[cfg(target_arch = "wasm32")]
+    pub fn forget_senders(&mut self) {
+        for chain in self.recent.values_mut().chain(self.older.values_mut()) {
+            if let Source::Once(sender) = &mut chain.source {
+                *sender = None;
+            }
+        }
+    }
+
+    fn set_finding(&mut self, cx: &mut Context<'_>, payload: u64, finding: Option<Finding>) {
+        match finding {
+            Some(_) if self.reported.contains_key(&payload) => {}
+            Some(finding) => {
+                cx.report(finding.clone());
+                self.reported.insert(payload, finding);
+            }
+            None => self.reported.remove(&payload).iter().for_each(|finding| cx.withdraw(finding)),
+        }
+    }
+}
+
+impl Chain {
+    fn new(first: SentCopy) -> Chain {
+        let source = Source::Once(Some(first.client.0));
+        Chain { newest: first, previous: None, source, topics: Vec::new(), rounds: 0 }
+    }
+
+    /// `copy` is being sent to `topic`. Returns the finding if the record is circulating.
+    fn extend(
+        &mut self,
+        cx: &Context<'_>,
+        copy: SentCopy,
+        topic: &str,
+        writes: &Writes,
+        reads: &Reads,
+    ) -> Option<Finding> {
+        let (previous, rounds) = (self.previous.replace(self.newest), std::mem::take(&mut self.rounds));
+        let fetched = self.newest.locate(writes).filter(|(partition, offset)| reads.is_fetched(partition, *offset));
+        if fetched.is_none() || self.source == Source::Once(Some(copy.client.0)) {
+            self.source = Source::Repeating;
+        }
+        let (partition, offset) = fetched?;
+        // A heartbeat also alternates with its fetches, but is not sent just between a fetch and its commit.
+        let is_in_step = |group: &&str| {
+            let previous = previous.and_then(|copy| copy.locate(writes));
+            previous.is_some_and(|(partition, offset)| reads.holders(partition, offset).all(|other| other != *group))
+        };
+        let is_repeating = self.source == Source::Repeating;
+        let Some(group) = reads.holders(partition, offset).find(|group| !is_repeating || is_in_step(group)) else {
+            // A periodic commit can overtake an asynchronous send.
+            self.rounds = if is_repeating { 0 } else { rounds };
+            return None;
+        };
+        if !self.topics.contains(&partition.topic) {
+            self.topics.push(partition.topic.clone());
+        }
+        self.rounds = if self.topics.iter().any(|known| known == topic) { rounds.saturating_add(1) } else { 0 };
+        (self.rounds >= ROUNDS_MIN).then(|| Finding {
+            group: Some(group.into()),
+            partition: Some(partition.clone()),
+            offset: Some(offset),
+            ..cx.finding(FindingKind::Republished, Some(copy.client), 1)
+        })
+    }
+}

@@ -1,0 +1,126 @@
+// The history of the records around a fault: what the frames show, between the sweep's own steps.
+
+import type { RecordEvent } from "../../../pkg/steplog.js";
+import { counted } from "../../messages/plural.js";
+import type { HistoryEntry } from "../../report/summary.js";
+
+/** Those with events closest to the fault. */
+const PARTITIONS_MAX = 3;
+/** Without a restart: the affected write and its repetition. */
+const WRITES_MAX = 2;
+
+/** Something that happened to the command's processes or requests. */
+export interface Step extends HistoryEntry {
+  /** An instance starts, so the next fetch shows where it resumes. */
+  isStart: boolean;
+}
+
+const nameOf = ({ partition }: RecordEvent): string => (partition ? `${partition.topic}-${partition.partition}` : "");
+const endOf = ({ offset, count }: RecordEvent): number => offset + count;
+const isEmptyFetch = ({ kind, count }: RecordEvent): boolean => kind === "fetched" && count === 0;
+const isSend = ({ kind }: RecordEvent): boolean => kind === "sent" || kind === "resent";
+/** A fetch's group can be unknown. */
+const hasSubjectOf = (one: RecordEvent, other: RecordEvent): boolean =>
+  nameOf(one) === nameOf(other) && (!one.group || !other.group || one.group === other.group);
+const isLike = (one: RecordEvent, other: RecordEvent): boolean => one.kind === other.kind && hasSubjectOf(one, other);
+
+/** The first step is the fault. */
+export function historyOf(all: RecordEvent[], steps: Step[]): HistoryEntry[] {
+  if (!steps[0]) return [];
+  const events = inNearestPartitions(all, steps[0].us);
+  const history: HistoryEntry[] = [];
+  const fetches: RecordEvent[] = [];
+  for (const [index, step] of [undefined, ...steps].entries()) {
+    const [from, to] = [step?.us ?? -Infinity, steps[index]?.us ?? Infinity];
+    const period = events.filter(({ us }) => us > from && us <= to);
+    const merged = merge(step?.isStart ? period : period.filter((event) => !isEmptyFetch(event)));
+    const shown = new Set([
+      ...(step ? firstOfEachKind(merged, step.isStart ? 1 : WRITES_MAX) : []),
+      ...(steps[index] ? lastOfEachKind(merged) : []),
+    ]);
+    if (step) history.push({ us: step.us, text: step.text });
+    for (const event of merged.filter((event) => shown.has(event))) {
+      const before = step?.isStart && fetches.findLast((fetch) => isLike(fetch, event));
+      history.push({ us: event.us, text: before ? resumption(event, before) : sentence(event) });
+    }
+    for (const event of merged) if (event.kind === "fetched" && event.count > 0) fetches.push(event);
+  }
+  return history;
+}
+
+function inNearestPartitions(events: RecordEvent[], us: number): RecordEvent[] {
+  const active = events.filter((event) => event.partition && !isEmptyFetch(event));
+  active.sort((a, b) => Math.abs(a.us - us) - Math.abs(b.us - us));
+  const names = [...new Set(active.map(nameOf))].slice(0, PARTITIONS_MAX);
+  return events.filter((event) => !event.partition || names.includes(nameOf(event)));
+}
+
+/** Joins fetches of consecutive offsets at the time of the first, and replaces the request of a commit with its result. */
+function merge(events: RecordEvent[]): RecordEvent[] {
+  const merged = new Set<RecordEvent>();
+  const last = new Map<string, RecordEvent>();
+  for (const event of events.map((event) => ({ ...event }))) {
+    const key = (kind: RecordEvent["kind"]): string => [kind, nameOf(event), event.group].join(" ");
+    const [fetch, request] = [last.get(key("fetched")), last.get(key("commit-sent"))];
+    if (event.kind === "fetched" && fetch && endOf(fetch) === event.offset) {
+      fetch.count += event.count;
+      continue;
+    }
+    if (["committed", "commit-failed"].includes(event.kind) && request?.offset === event.offset) merged.delete(request);
+    merged.add(event);
+    last.set(key(event.kind), event);
+  }
+  return [...merged];
+}
+
+function firstOfEachKind(events: RecordEvent[], writesMax: number): RecordEvent[] {
+  const first: RecordEvent[] = [];
+  for (const event of events)
+    if (first.filter((other) => isLike(event, other)).length < (event.kind === "appended" ? writesMax : 1))
+      first.push(event);
+  return first;
+}
+
+/** Without the results of sends before the last. */
+function lastOfEachKind(events: RecordEvent[]): RecordEvent[] {
+  const last = firstOfEachKind(events.toReversed(), 1);
+  return last.filter(
+    (event) =>
+      !["appended", "acknowledged"].includes(event.kind) ||
+      !last.some((other) => isSend(other) && hasSubjectOf(event, other) && other.us > event.us),
+  );
+}
+
+const offsets = (from: number, end: number): string =>
+  end - from > 1 ? `offsets ${from}–${end - 1}` : `offset ${from}`;
+const readerOf = ({ group }: RecordEvent): string => (group ? `Group ${group}` : "A consumer");
+
+function resumption(event: RecordEvent, before: RecordEvent): string {
+  const [from, to] = [Math.max(event.offset, before.offset), Math.min(endOf(event), endOf(before))];
+  return [
+    `${readerOf(event)} resumed ${nameOf(event)} at offset ${event.offset}`,
+    to > from ? `, and fetched ${offsets(from, to)} again.` : ".",
+    from > before.offset ? ` It does not get ${offsets(before.offset, from)} again.` : "",
+  ].join("");
+}
+
+function sentence(event: RecordEvent): string {
+  const { kind, offset, count, value, error } = event;
+  const [name, reader, range] = [nameOf(event), readerOf(event), offsets(offset, endOf(event))];
+  const records = counted(count, "record") + (value ? ` (${value}${count > 1 ? ", …" : ""})` : "");
+  return {
+    sent: `A producer sent ${records} to ${name}.`,
+    resent: `A producer sent ${records} to ${name} again.`,
+    appended: `The leader appended ${range} to ${name}.`,
+    acknowledged: `The leader acknowledged the batch at offset ${offset} of ${name}.`,
+    rejected: `The write of ${records} to ${name} failed with ${error}.`,
+    fetched: count > 0 ? `${reader} fetched ${range} of ${name}.` : `${reader} started at offset ${offset} of ${name}.`,
+    acquired: `A share consumer acquired ${records} of ${name}.`,
+    "commit-sent": `${reader} sent a commit of offset ${offset} for ${name}.`,
+    "commit-failed": `${reader} failed to commit offset ${offset} for ${name}: ${error}.`,
+    "commit-pending": `${reader} added offset ${offset} for ${name} to a transaction.`,
+    committed: `${reader} committed offset ${offset} for ${name}.`,
+    "transaction-committed": "A transaction was committed.",
+    "transaction-aborted": "A transaction was aborted.",
+  }[kind];
+}

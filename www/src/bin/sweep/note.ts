@@ -1,0 +1,62 @@
+// What a report says about its run, beside the recording.
+
+import { stripVTControlCharacters } from "node:util";
+
+import type { Finding } from "../../../pkg/steplog.js";
+import type { RunNote } from "../../report/summary.js";
+import type { Fault, Kind } from "./fault.js";
+import { historyOf } from "./history.js";
+import { type Run, tailOf } from "./run.js";
+import { isExpected } from "./verdict.js";
+
+const CLOCK = "Before the restart, the sweep moved the clock ahead until the groups had no members.";
+const HOLD = "Faults lists the request as a hold.";
+/** What would otherwise be surprising in the recording. */
+const METHODS: Record<Kind, string> = {
+  request: "",
+  reject: "",
+  crash: `Faults lists the request as a cut. ${CLOCK}`,
+  shutdown: CLOCK,
+  slow: HOLD,
+  rebalance: `${HOLD} The first instance was paused until the second had joined.`,
+  failover: `${HOLD} The sweep moved the clock ahead to the election.`,
+};
+
+export function noteOf(run: Run, title: string, sentences: string[]): RunNote {
+  const { cluster, fault, steps, command, check, endUs } = run;
+  const events = cluster.loop.engine.recordEvents().filter(({ us }) => us <= endUs);
+  return {
+    title,
+    text: sentences.join(" "),
+    output: stripVTControlCharacters(tailOf([check, command].find((one) => one?.failure)?.output ?? "")),
+    fault: fault && steps[0] && { us: steps[0].us, lesson: lessonOf(fault, run), method: METHODS[fault.kind] },
+    history: historyOf(events, steps),
+    findings: run.recordedFindings.filter((finding) => !isCausedBySweep(finding, run)),
+  };
+}
+
+/** Whether following its advice would not prevent it. */
+function isCausedBySweep({ kind, severity, cause, us }: Finding, run: Run): boolean {
+  const { fault, steps, hadError, ignoredSigterm } = run;
+  if (!fault || !steps[0] || kind === "incomplete") return false;
+  if (isExpected(kind, fault.kind, hadError)) return true;
+  if (severity === "harm" || us < steps[0].us) return false;
+  // After SIGTERM, a consumer can leave its group.
+  if (kind === "member-timed-out") return fault.kind !== "shutdown" || ignoredSigterm;
+  return kind === "repeated-rebalances" || (kind === "fetched-again" && Boolean(cause));
+}
+
+function lessonOf({ kind, api, text }: Fault, { traffic: { written, fetched }, restarts }: Run): string {
+  if (kind === "failover") return "acks-and-failover";
+  if (kind === "rebalance") return "rebalance-protocols";
+  if (api.includes("Txn")) return "transaction-commit";
+  if (api === "Produce" || fetched === 0) {
+    if (kind === "slow") return "timed-out-yet-there";
+    if (kind === "reject") return "async-and-sync-sends";
+    if (restarts === 0) return "idempotent-producer";
+    if (fetched === 0) return "idempotence-limits";
+  }
+  if (written > 0) return "exactly-once";
+  if (kind === "shutdown") return "auto-commit";
+  return text.startsWith("crash-after") && api === "OffsetCommit" ? "at-most-once" : "at-least-once";
+}
