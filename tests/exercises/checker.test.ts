@@ -25,6 +25,7 @@ const CAUSES: Record<string, RegExp> = {
   "retriable-error": /NOT_ENOUGH_REPLICAS/,
   reject: /INVALID_RECORD/,
   outage: /^The broker crashed/,
+  expiry: /^The partition was offline/,
   hang: /^`handle` did not return/,
   failover: /^The leader crashed/,
   rebalance: /^A second instance/,
@@ -86,7 +87,7 @@ describe("a verdict", () => {
   test("names the step that repeats for ever", () => {
     const readsAllTopics = (exercise: Exercise): string => solutionOf(exercise).replace(/consumer.subscribe.*/, "");
     const [cause] = failureOf("pass-the-poison", readsAllTopics).causes;
-    assert.match(cause?.en ?? "", /line 9 passed #\?! to the producer at least \d+ times/);
+    assert.match(cause?.en ?? "", /line 10 passed #\?! to the producer at least \d+ times/);
   });
 
   const historyOf = ({ history }: Failure): string[] => history.map(({ en }) => en);
@@ -109,6 +110,11 @@ describe("a verdict", () => {
       "line 3: the send of order-1 failed with InvalidRecordException",
       "the program exited with status 0",
     ]);
+  });
+
+  test("shows the row that made the program skip a record", () => {
+    const failure = failureOf("bill-once", (it) => solutionOf(it).replace("record.value()", '"order-1"'));
+    assert.equal(historyOf(failure)[1], "line 3: found order-1 in the table bills, and inserted nothing");
   });
 
   test("shows a commit that moves the offset back", () => {

@@ -12,7 +12,7 @@ interface File {
   knob: [{ default?: string }];
 }
 
-const OF_SENDS = ["lost-response", "slow", "retriable-error", "reject", "outage"];
+const OF_SENDS = ["lost-response", "slow", "retriable-error", "reject", "outage", "expiry"];
 const OF_SERVICES = ["lost-response", "slow", "crash", "shutdown", "rebalance", "pause"];
 const OF_HANDLE = ["hang", "throw"];
 
@@ -27,7 +27,7 @@ const APPLICABLE: Record<string, string[]> = {
   "slow-work": [...OF_SERVICES, ...OF_HANDLE],
   "worker-pool": [...OF_SERVICES, ...OF_HANDLE],
   // Each transaction has one batch for a partition, and a first batch gets no retriable error.
-  "copy-exactly-once": [...OF_SERVICES, "reject", "outage"],
+  "copy-exactly-once": [...OF_SERVICES, "reject", "outage", "expiry"],
   outbox: [...OF_SERVICES, ...OF_SENDS, "throw"],
 };
 
@@ -45,10 +45,10 @@ for (const { name, solution } of exercises)
   test(`the solution of ${name} survives the other faults`, () => {
     const strict = changed(name, ({ exercise }) => {
       const others = (APPLICABLE[name] ?? assert.fail(name)).filter((fault) => !exercise.faults.includes(fault));
-      // A record that is rejected for good can only be reported.
+      // A record that is rejected for good, or has expired, can only be reported.
       if (others.includes("reject"))
         exercise.requirement = exercise.requirement.flatMap((one) => [
-          { ...one, without_faults: ["reject"] },
+          { ...one, without_faults: ["reject", "expiry"] },
           { ...one, unless_error: true },
         ]);
       exercise.faults = others;

@@ -12,7 +12,7 @@ use super::round::Round;
 use super::step::{Step, StepKind};
 use super::trial::{DURATION_MAX, Problem, Taken, Trial};
 use crate::experiment::Experiment;
-use crate::experiment::exercise::{ExerciseFault, FAILURES_MAX, ITEM, LONG_FAULT};
+use crate::experiment::exercise::{ExerciseFault, FAILURES_MAX, ITEM};
 use crate::history::action::{Entry, TimePosition, UserAction};
 use crate::history::run::{Intervention, Placement, WarmUp};
 use crate::history::story::since;
@@ -165,6 +165,7 @@ fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
     let Some(step) = step else {
         return message!("check-crash-after", after = Message::list(Vec::from_iter(previous)));
     };
+    let seconds = point.fault.duration_max().as_ms() / 1000;
     match point.fault {
         ExerciseFault::Crash => match previous {
             Some(after) => message!("check-crash-between", after, before = step),
@@ -172,10 +173,11 @@ fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
         },
         ExerciseFault::LostResponse if has_response => message!("check-lost-response", step),
         ExerciseFault::LostResponse => message!("check-connection-closed", step),
-        ExerciseFault::Hang => message!("check-hang", record, seconds = LONG_FAULT.as_ms() / 1000),
+        ExerciseFault::Hang => message!("check-hang", record, seconds),
         ExerciseFault::RetriableError => message!("check-retriable-error", record),
         ExerciseFault::Reject => message!("check-reject", record),
-        ExerciseFault::Outage => message!("check-outage", seconds = LONG_FAULT.as_ms() / 1000),
+        ExerciseFault::Outage => message!("check-outage", seconds),
+        ExerciseFault::Expiry => message!("check-expiry", seconds),
         ExerciseFault::Failover => message!("check-failover"),
         ExerciseFault::Shutdown => message!("check-shutdown", step),
         ExerciseFault::Slow => message!("check-slow", seconds = RESPONSE_DELAY.as_ms() / 1000, step),

@@ -58,6 +58,10 @@ pub(super) enum Incident {
     Failed(Step, &'static str),
     Acknowledged(Vec<String>, TopicPartition, i64),
     RolledBack(Vec<String>),
+    FoundRow {
+        table: String,
+        key: String,
+    },
     Uncaught {
         thread: String,
         class: String,
@@ -151,21 +155,23 @@ impl History {
 
     /// `name_of` gives the name of a process, if the run has several.
     pub fn describe(&self, subject: &Subject<'_>, name_of: &dyn Fn(usize) -> Option<String>) -> Vec<Message> {
-        let (mut sentences, mut has_polled) = (Vec::<(Message, usize)>::new(), Vec::new());
+        // `holders` are the processes whose last poll had the subject.
+        let (mut sentences, mut holders) = (Vec::<(Message, usize)>::new(), Vec::new());
         for (index, Entry { owner, line, incident }) in self.entries.iter().map(|entry| &**entry).enumerate() {
-            let Some(sentence) = subject.sentence(incident, *line) else { continue };
+            let sentence = subject.sentence(incident, *line);
+            if let Incident::Polled { .. } = incident {
+                holders.retain(|holder| holder != owner);
+                holders.extend(sentence.is_some().then_some(*owner));
+            }
+            let Some(sentence) = sentence else { continue };
             let is_news = match incident {
                 Incident::Started => index > 0,
                 // Every run starts somewhere.
                 Incident::Positioned(_, 0) => !sentences.is_empty(),
-                Incident::Polled { .. } => {
-                    has_polled.push(*owner);
-                    true
-                }
+                Incident::FoundRow { key, .. } => holders.contains(owner) || subject.items.contains(key),
                 // Each later transaction has a later offset too.
                 Incident::Committed { is_in_transaction: true, .. } => {
-                    has_polled.extract_if(.., |of| of == owner).count() > 0
-                        || subject.is_aborted(&self.entries[..index])
+                    holders.contains(owner) || subject.is_aborted(&self.entries[..index])
                 }
                 _ => true,
             };
@@ -280,6 +286,7 @@ impl Subject<'_> {
             Incident::Acknowledged(items, partition, offset) => {
                 message!("history-acknowledged", what = self.among(items)?, place = place(partition, *offset))
             }
+            Incident::FoundRow { table, key } => message!("history-found", key = excerpt(key), table = excerpt(table)),
             Incident::RolledBack(items) => self.among(items).map(|_| message!("history-rolled-back"))?,
             Incident::Uncaught { thread, class } => message!("history-uncaught", thread = excerpt(thread), class),
             Incident::Started => message!("history-started"),

@@ -270,6 +270,7 @@ impl ProgramTrace {
                 Incident::Started
             }
             Operation::Exited(code) => code.map_or(Incident::Crashed, Incident::Exited),
+            Operation::FoundRow { table, key } => Incident::FoundRow { table: table.clone(), key: key.clone() },
             Operation::RollBackDatabase => Incident::RolledBack(std::mem::take(&mut process.in_database_transaction)),
             Operation::Threw(effect) => {
                 self.note_activity(process, now);

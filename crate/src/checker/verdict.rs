@@ -116,5 +116,6 @@ fn noun(fault: ExerciseFault) -> Message {
         ExerciseFault::Slow => message!("check-a-slow"),
         ExerciseFault::Throw => message!("check-a-throw"),
         ExerciseFault::Pause => message!("check-a-pause"),
+        ExerciseFault::Expiry => message!("check-a-expiry"),
     }
 }

@@ -197,6 +197,7 @@ words! {
         Resume = "resume",
         /// Its next `handle`, or write or commit of `db`, throws. So do repetitions of that call, for a while.
         Throw = "throw",
+        ThrowOnce = "throw-once",
         /// From now on, also after a restart, its threads wait for random times between lines, as on a busy machine.
         Jitter = "jitter",
     }

@@ -79,10 +79,11 @@ pub(crate) enum ExerciseFault {
     Slow,
     Throw,
     Pause,
+    Expiry,
 }
 
 impl ExerciseFault {
-    pub const ALL: [(&str, ExerciseFault); 12] = [
+    pub const ALL: [(&str, ExerciseFault); 13] = [
         ("crash", ExerciseFault::Crash),
         ("lost-response", ExerciseFault::LostResponse),
         ("retriable-error", ExerciseFault::RetriableError),
@@ -95,21 +96,31 @@ impl ExerciseFault {
         ("slow", ExerciseFault::Slow),
         ("throw", ExerciseFault::Throw),
         ("pause", ExerciseFault::Pause),
+        ("expiry", ExerciseFault::Expiry),
     ];
 
     /// Whether it changes the cluster or the group so much that a run has at most one.
     pub fn is_once_in_a_run(self) -> bool {
-        matches!(self, Self::Outage | Self::Failover | Self::Rebalance | Self::Shutdown | Self::Pause)
+        matches!(self, Self::Outage | Self::Failover | Self::Rebalance | Self::Shutdown | Self::Pause | Self::Expiry)
     }
 
-    /// A hang is two faults already: it ends in a crash. So is a pause, which starts a second instance.
+    /// A hang is two faults already: it ends in a crash. So is a pause, which starts a second instance. An
+    /// expiry takes too long.
     pub fn is_paired(self) -> bool {
-        !matches!(self, Self::Hang | Self::Pause)
+        !matches!(self, Self::Hang | Self::Pause | Self::Expiry)
     }
 
-    /// Whether it can last for [`LONG_FAULT`], or a good part of that.
+    /// The longest that it lasts, or zero if it is over at once.
+    pub fn duration_max(self) -> Duration {
+        match self {
+            Self::Reject | Self::Outage | Self::Hang | Self::Slow | Self::Throw | Self::Pause => LONG_FAULT,
+            Self::Expiry => LONG_FAULT + LONG_FAULT,
+            _ => Duration::ZERO,
+        }
+    }
+
     pub fn is_long(self) -> bool {
-        matches!(self, Self::Reject | Self::Outage | Self::Hang | Self::Slow | Self::Throw | Self::Pause)
+        self.duration_max() > Duration::ZERO
     }
 
     pub fn name(self) -> &'static str {

@@ -11,7 +11,7 @@ impl ExerciseFault {
     pub fn apis(self) -> &'static [ApiKey] {
         match self {
             Self::Crash | Self::LostResponse | Self::Rebalance | Self::Shutdown | Self::Slow | Self::Pause => &WRITES,
-            Self::RetriableError | Self::Reject | Self::Outage | Self::Failover => &[ApiKey::PRODUCE],
+            Self::RetriableError | Self::Reject | Self::Outage | Self::Failover | Self::Expiry => &[ApiKey::PRODUCE],
             Self::Hang | Self::Throw => &[],
         }
     }

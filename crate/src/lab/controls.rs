@@ -192,7 +192,7 @@ impl Execution<'_> {
         let of_client = match fault {
             JavaFault::Pause => Fault::Stop,
             JavaFault::Resume => Fault::Continue,
-            JavaFault::Throw | JavaFault::Jitter => return,
+            JavaFault::Throw | JavaFault::ThrowOnce | JavaFault::Jitter => return,
         };
         for client in programs.clients_of(owner).filter(|client| !programs.is_down(*client)) {
             cluster.inject(of_client(cluster.clients()[client]), self.event);

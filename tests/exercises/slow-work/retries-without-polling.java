@@ -1,4 +1,4 @@
-// It backs off in the thread that must poll.
+// It retries in the thread that must poll, which shows only if the retry succeeds.
 // Problem: did not poll
 // Faults: throw
 Deque<ConsumerRecord<String, String>> queue = new ArrayDeque<>();
@@ -6,8 +6,8 @@ CompletableFuture<Void> work = null;
 while (running) {
     consumer.poll(Duration.ofMillis(200)).forEach(queue::add);
     if (work != null && work.isDone()) {
-        if (work.isCompletedExceptionally()) Thread.sleep(5000);
-        else queue.remove();
+        if (work.isCompletedExceptionally()) handle(queue.peek());
+        queue.remove();
         work = null;
     }
     var next = queue.peek();

@@ -19,6 +19,8 @@ public final class Database {
     /** A null value deletes the key. */
     private static native int writeRow(
         String table, String key, String value, boolean replaces, boolean isConditional, String expected);
+    /** Tells an exercise's checker. */
+    private static native void foundRow(String table, String key);
     private static native void beginTransaction();
     /** Returns whether it has committed. */
     private static native boolean endTransaction(boolean commits);
@@ -27,8 +29,9 @@ public final class Database {
     public void put(String table, String key, String value) { write(table, key, Objects.requireNonNull(value), true); }
     public void delete(String table, String key) { write(table, key, null, true); }
     public boolean insertIfAbsent(String table, String key, String value) {
-        if (read(table).containsKey(key)) return respond(false);
-        return compareAndSet(table, key, null, value);
+        if (!read(table).containsKey(key)) return compareAndSet(table, key, null, value);
+        foundRow(table, key);
+        return respond(false);
     }
     public boolean compareAndSet(String table, String key, String expected, String value) {
         return write(table, key, Objects.requireNonNull(value), true, true, expected);

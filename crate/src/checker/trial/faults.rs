@@ -50,6 +50,7 @@ impl Trial {
             }
             ExerciseFault::Crash => self.plan(last, command(ClientCommand::Crash)),
             ExerciseFault::Shutdown => self.plan(last, command(ClientCommand::Close)),
+            ExerciseFault::Throw if point.is_transient => self.plan(last, inject(JavaFault::ThrowOnce)),
             ExerciseFault::Throw => self.plan(last, inject(JavaFault::Throw)),
             ExerciseFault::Hang => {
                 let usual = self.lab.programs().processing_time(point.owner).unwrap_or_default();
@@ -63,7 +64,7 @@ impl Trial {
                 self.plan(last, inject(JavaFault::Pause));
                 self.plan_instance(point.at + RESTART_AFTER);
             }
-            ExerciseFault::Outage => self.plan_outage(first),
+            ExerciseFault::Outage | ExerciseFault::Expiry => self.plan_outage(first, point.fault),
             ExerciseFault::Failover => self.plan_failover(first),
         }
     }
@@ -80,10 +81,12 @@ impl Trial {
         image.topic(&topic.name)?.partitions.get(&0).map(|it| (it.leader, it.replicas.clone()))
     }
 
-    fn plan_outage(&mut self, at: Instant) {
-        let Some((node, _)) = self.first_partition() else { return };
-        self.plan(at, Control::Node { node, command: NodeCommand::Kill });
-        self.plan(at + LONG_FAULT, Control::Node { node, command: NodeCommand::Start });
+    fn plan_outage(&mut self, at: Instant, fault: ExerciseFault) {
+        let Some((leader, replicas)) = self.first_partition() else { return };
+        for node in replicas.into_iter().filter(|node| *node == leader || fault == ExerciseFault::Expiry) {
+            self.plan(at, Control::Node { node, command: NodeCommand::Kill });
+            self.plan(at + fault.duration_max(), Control::Node { node, command: NodeCommand::Start });
+        }
     }
 
     fn plan_failover(&mut self, at: Instant) {
@@ -135,14 +138,15 @@ impl Trial {
         })
     }
 
-    /// Whether it has handled every record but the one that failed, and has not committed that.
+    /// Whether it has handled every record but those that failed, and has not committed this one.
     fn has_put_aside(&self, point: &Point) -> bool {
         let is_handle = |step: &&Step| matches!(step.kind, StepKind::Handle { .. });
         let Some(failed) = point.step.as_ref().filter(is_handle).and_then(|step| step.items.first()) else {
             return false;
         };
         let mut all = point.run.iter().filter(is_handle).flat_map(|step| &step.items);
-        all.all(|item| (item == failed) != self.trace.handled.contains(item))
+        let throws = || self.points.iter().filter(|it| it.fault == ExerciseFault::Throw).flat_map(|it| &it.step);
+        all.all(|item| self.trace.handled.contains(item) || throws().any(|step| step.concerns(Some(item))))
             && !self.trace.history.is_committed(failed)
             && !self.trace.has_zombie(&self.lab)
     }

@@ -12,7 +12,7 @@ use super::history::Incident;
 use super::points::{LEAD, Point};
 use super::requirements::{Unmet, first_unmet};
 use super::trace::ProgramTrace;
-use crate::experiment::exercise::{Exercise, LONG_FAULT, Requirement};
+use crate::experiment::exercise::{Exercise, Requirement};
 use crate::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
 use crate::history::run::Intervention;
 use crate::history::state::groups;
@@ -263,7 +263,7 @@ impl Trial {
     }
 
     fn deadline(&self) -> Instant {
-        let ends = self.points.iter().map(|point| if point.fault.is_long() { point.at + LONG_FAULT } else { point.at });
+        let ends = self.points.iter().map(|point| point.at + point.fault.duration_max());
         ends.chain(self.lab.begun()).max().unwrap_or_default() + DURATION_MAX
     }
 

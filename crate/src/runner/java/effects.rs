@@ -3,7 +3,7 @@
 
 use super::data::{Arguments, ToData};
 use super::operation::{Effect, Operation};
-use crate::experiment::exercise::{FAILURES_MAX, LONG_FAULT};
+use crate::experiment::exercise::LONG_FAULT;
 use crate::java::Data;
 use crate::node::{ConsumerRecord, Duration, Instant, TopicPartition};
 use crate::runner::context::Context;
@@ -17,28 +17,29 @@ const DEFAULT_PROCESSING_TIME: Duration = Duration::from_ms(1);
 pub(super) enum FailingCall {
     #[default]
     None,
-    Next,
+    /// With the number of its failures.
+    Next(u32),
     Repeated {
         effect: Effect,
-        failures: u32,
+        remaining: u32,
         until: Instant,
     },
 }
 
 impl FailingCall {
     fn fails(&mut self, call: &Effect, now: Instant) -> bool {
-        if let FailingCall::Next = self {
-            *self = FailingCall::Repeated { effect: call.clone(), failures: 0, until: now + LONG_FAULT };
+        if let FailingCall::Next(remaining) = *self {
+            *self = FailingCall::Repeated { effect: call.clone(), remaining, until: now + LONG_FAULT };
         }
-        let FailingCall::Repeated { effect, failures, until } = self else { return false };
+        let FailingCall::Repeated { effect, remaining, until } = self else { return false };
         let is_same = match (&*effect, call) {
             (Effect::Write { table, key, .. }, Effect::Write { table: other_table, key: other_key, .. }) => {
                 (table, key) == (other_table, other_key)
             }
             (effect, call) => effect == call,
         };
-        let fails = is_same && *failures < FAILURES_MAX && now < *until;
-        *failures += u32::from(fails);
+        let fails = is_same && *remaining > 0 && now < *until;
+        *remaining -= u32::from(fails);
         fails
     }
 }
@@ -67,6 +68,9 @@ impl Effects<'_, '_> {
             "startHandling" => return self.start_handling(arguments),
             "readRows" => return Some(self.cx.database().visible_rows(&arguments.take::<String>()?).to_data()),
             "writeRow" => return Some(Data::Int(self.write_row(arguments)? as i32)),
+            "foundRow" => {
+                Operation::FoundRow { table: arguments.take()?, key: arguments.take()? }.note(self.line, self.cx)
+            }
             "beginTransaction" => self.cx.database().begin().ok()?,
             "endTransaction" => return self.end_transaction(arguments.take()?).map(Data::Bool),
             "taskFailed" => Operation::TaskFailed(arguments.take()?).note(self.line, self.cx),

@@ -20,6 +20,7 @@ use self::output::Output;
 use super::context::Context;
 use super::program::{Ending, Inspection, Lifecycle, Outline, Position, Program};
 use super::recorder::ProgramNote;
+use crate::experiment::exercise::FAILURES_MAX;
 use crate::experiment::java::executable;
 use crate::experiment::{Experiment, JavaFault};
 use crate::java::{Bytecode, Clock, Exit, Host, Location, Machine, Stream};
@@ -273,7 +274,8 @@ impl Program for Java {
     fn inject(&mut self, fault: JavaFault) {
         match (fault, &mut self.state) {
             (JavaFault::Jitter, _) => self.has_jitter = true,
-            (JavaFault::Throw, State::Running(jvm)) => jvm.host.failing_call = FailingCall::Next,
+            (JavaFault::Throw, State::Running(jvm)) => jvm.host.failing_call = FailingCall::Next(FAILURES_MAX),
+            (JavaFault::ThrowOnce, State::Running(jvm)) => jvm.host.failing_call = FailingCall::Next(1),
             (JavaFault::Pause | JavaFault::Resume, State::Running(jvm)) => jvm.is_paused = fault == JavaFault::Pause,
             _ => {}
         }

@@ -26,6 +26,11 @@ pub(crate) enum Operation {
     /// It has thrown an injected exception instead.
     Threw(Effect),
     RollBackDatabase,
+    /// `insertIfAbsent` has returned false.
+    FoundRow {
+        table: String,
+        key: String,
+    },
     /// An executor's task has thrown this exception.
     TaskFailed(String),
     Uncaught {
