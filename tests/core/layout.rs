@@ -9,7 +9,7 @@ fn layers() -> Vec<&'static str> {
 }
 
 const PARTS: &[(&str, &str)] = &[
-    ("history", "unplayable action payload status kinds fault state recording story accumulated run observer why"),
+    ("history", "unplayable action status kinds fault state recording story accumulated run observer why"),
     (
         "view",
         "inspect log_sizes files format expressions scene step_action step_frame narration scope sequence why flow \

@@ -43,3 +43,17 @@ test("a resumption comes before its commits, although later fetches continue it"
     "Group g committed offset 1 for t-0.",
   ]);
 });
+
+test("a long value is told by the field in which it differs", () => {
+  const subject = { group: undefined, partition: { topic: "t", partition: 0 }, offset: 0, count: 1, error: undefined };
+  const sends = [1, 2].map((id): RecordEvent => ({
+    ...subject,
+    us: id,
+    kind: "sent",
+    value: JSON.stringify({ schema: "x".repeat(200), id }),
+  }));
+  assert.equal(
+    historyOf(sends, [{ us: 3, text: "crash", isStart: false }])[0]?.text,
+    "A producer sent 1 record (…id:2) to t-0.",
+  );
+});

@@ -125,6 +125,7 @@ const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run:
     ["a consumer without a record", "none", { fetched: 0 }],
     ["a consumer without a record, despite a check", "crash", { fetched: 0, check: 0 }],
     ["more copies of a heartbeat after a delay", "slow", { copies: 9 }, { copies: 3 }],
+    ["more records with other values after a delay", "slow", { written: 4 }, {}],
     ["no records", "none", admin],
     ["only aborted records", "none", { uncommitted: 3, dropped: 3 }],
     ["less output for the same input after a restart", "crash", { written: 2, restarts: 1 }, {}],

@@ -173,10 +173,14 @@ fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
         },
         ExerciseFault::LostResponse if has_response => message!("check-lost-response", step),
         ExerciseFault::LostResponse => message!("check-connection-closed", step),
+        ExerciseFault::Hang if point.is_variation => message!("check-hang-returns", record, seconds),
         ExerciseFault::Hang => message!("check-hang", record, seconds),
         ExerciseFault::RetriableError => message!("check-retriable-error", record),
         ExerciseFault::Reject => message!("check-reject", record),
         ExerciseFault::Outage => message!("check-outage", seconds),
+        ExerciseFault::Expiry if point.is_variation => {
+            message!("check-expiry-after", expiry = message!("check-expiry", seconds), step)
+        }
         ExerciseFault::Expiry => message!("check-expiry", seconds),
         ExerciseFault::Failover => message!("check-failover"),
         ExerciseFault::Shutdown => message!("check-shutdown", step),

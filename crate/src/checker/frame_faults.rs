@@ -8,7 +8,7 @@ use crate::sim::{Event, FrameAction, WriteId};
 use crate::wire::{ErrorCode, Uuid, without_size};
 
 /// From the cut that loses a response until both ends notice it.
-const CONNECTION_CLOSES_AFTER: Duration = Duration::from_ms(10);
+pub(super) const CONNECTION_CLOSES_AFTER: Duration = Duration::from_ms(10);
 /// Longer than the default `request.timeout.ms`, after which a client retries by itself.
 pub(super) const RESPONSE_DELAY: Duration = Duration::from_ms(35_000);
 
@@ -58,7 +58,7 @@ impl FrameFaults {
     pub fn begin(&mut self, point: &Point, is_restarted: bool, starts: usize) {
         let Some(step) = &point.step else { return };
         let (error, until) = match point.fault {
-            ExerciseFault::LostResponse => return self.lost.extend(step.request),
+            ExerciseFault::LostResponse | ExerciseFault::Expiry => return self.lost.extend(step.request),
             ExerciseFault::Slow => return self.slow.extend(step.request),
             ExerciseFault::Reject => (ErrorCode::INVALID_RECORD, is_restarted.then_some(point.at + LONG_FAULT)),
             // A program that sleeps between its sends must still have the batch in its retries when it sends the next.

@@ -9,17 +9,16 @@ use crate::experiment::exercise::ExerciseFault;
 use crate::experiment::fault_points::spread;
 use crate::node::{Duration, Instant};
 
-const TRANSIENT_MAX: usize = 3;
-
 /// How long before its step a fault may act. Each action has a microsecond of its own.
 pub(super) const LEAD: Duration = Duration::from_us(10);
 
 #[derive(Debug, Clone)]
 pub(super) struct Point {
     pub fault: ExerciseFault,
-    /// An exception that is thrown only once, so that a retry succeeds.
-    pub is_transient: bool,
-    /// The instant of `step`. For a hang or an exception, that of its call.
+    /// An exception that is thrown only once, a hanging call that returns before the crash, or an
+    /// expiry that begins after its request has been handled.
+    pub is_variation: bool,
+    /// The instant of `step`. For a hang, an exception or a shutdown, that of the call of `handle`.
     pub at: Instant,
     /// The program's client.
     pub owner: usize,
@@ -60,10 +59,14 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
     };
     let point = |at, owner, step| {
         let previous = steps.iter().rfind(|earlier| earlier.owner == owner && earlier.at < at).cloned();
-        Point { fault, is_transient: false, at, owner, step, previous, run: Arc::clone(steps) }
+        Point { fault, is_variation: false, at, owner, step, previous, run: Arc::clone(steps) }
     };
     let at = |step: &Step| match step.kind {
-        StepKind::Handle { called_at } if matches!(fault, ExerciseFault::Hang | ExerciseFault::Throw) => called_at,
+        StepKind::Handle { called_at }
+            if matches!(fault, ExerciseFault::Hang | ExerciseFault::Throw | ExerciseFault::Shutdown) =>
+        {
+            called_at
+        }
         _ => step.at,
     };
     let mut points: Vec<_> =
@@ -74,10 +77,15 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
     if fault == ExerciseFault::Crash || fault.is_once_in_a_run() {
         points.dedup_by_key(|point| (point.at, point.owner));
     }
-    let sample = |limit, is_transient| {
+    let sample = |limit, is_variation| {
         let kept = spread(points.len(), limit);
         let kept = points.iter().enumerate().filter(move |(index, _)| kept.contains(index));
-        kept.map(move |(_, point)| Point { is_transient, ..point.clone() })
+        kept.map(move |(_, point)| Point { is_variation, ..point.clone() })
     };
-    sample(limit, false).chain(sample(if fault == ExerciseFault::Throw { TRANSIENT_MAX } else { 0 }, true)).collect()
+    let variations = match fault {
+        ExerciseFault::Throw | ExerciseFault::Expiry => 3,
+        ExerciseFault::Hang => 1,
+        _ => 0,
+    };
+    sample(limit, false).chain(sample(variations, true)).collect()
 }

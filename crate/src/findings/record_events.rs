@@ -2,9 +2,12 @@
 
 use super::Context;
 use super::writes::Writes;
-use crate::history::payload::display_text;
 use crate::node::{Note, Observation, TopicPartition};
+use crate::record::payload::Payload;
 use crate::wire::ErrorCode;
+
+/// The history shows the part in which values differ.
+const VALUE_BYTES_MAX: usize = 1 << 10;
 
 #[derive(Clone, Copy, PartialEq, Eq, serde::Serialize, tsify::Tsify)]
 #[serde(rename_all = "kebab-case")]
@@ -63,7 +66,8 @@ impl RecordEvent {
         let (mut value, mut error) = (None, None);
         let (kind, group, partition, offset, count) = match note {
             Note::Observed(Observation::Batch { partition, records, .. }) => {
-                value = records.first()?.value.as_deref().map(display_text);
+                value =
+                    records.first()?.value.as_deref().map(|bytes| Payload::new(bytes, VALUE_BYTES_MAX).into_label());
                 let kind = if records.iter().all(|record| record.is_retry) { Kind::Resent } else { Kind::Sent };
                 (kind, None, Some(partition), 0, records.len() as i64)
             }

@@ -5,7 +5,7 @@
 //! | part | contents |
 //! |---|---|
 //! | `unplayable`, `action` | a run's errors, and what a reader can do to it |
-//! | `payload`, `status`, `kinds`, `fault` | the vocabulary of records, processes, marks and faults |
+//! | `status`, `kinds`, `fault` | the vocabulary of records, processes, marks and faults |
 //! | `state` | what a lab holds now: groups, transactions, logs and the database |
 //! | `recording` | the events, with the keyframes and actions that replay them |
 //! | `story` | the events as rows: lanes, frames, marks and records |
@@ -19,7 +19,6 @@ pub(crate) mod action;
 pub(crate) mod fault;
 pub(crate) mod kinds;
 pub(crate) mod observer;
-pub(crate) mod payload;
 pub(crate) mod recording;
 pub(crate) mod run;
 pub(crate) mod state;

@@ -12,6 +12,7 @@ mod builder;
 mod compression;
 mod control;
 mod legacy;
+pub(crate) mod payload;
 mod records;
 mod varint;
 

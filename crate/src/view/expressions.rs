@@ -7,13 +7,13 @@ use crate::history::accumulated::{Send, SendState, Sender};
 use crate::history::observer::Observer;
 use crate::history::observer::consumption::Consumed;
 use crate::history::observer::logs::{LogTotals, Metadata, Presence, ReplicaLog};
-use crate::history::payload::display_text;
 use crate::history::state;
 use crate::history::status::RecordMark;
 use crate::history::story::FrameKind;
 use crate::node::{FetchedBatch, TopicPartition};
 use crate::ordered::BTreeSet;
 use crate::record::Batch;
+use crate::record::payload::display_text;
 use crate::script::expression::{
     Argument, ClientObservation, Context, GroupObservation, Ids, LogObservation, Observation, SendObservation,
     ShareObservation, Texts, TotalObservation, TransactionObservation, Value,

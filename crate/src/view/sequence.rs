@@ -5,10 +5,10 @@ use serde::Serialize;
 use super::narration::StepView;
 use super::scope::Scope;
 use crate::history::kinds::MarkKind;
-use crate::history::payload::display_text;
 use crate::history::run::Run;
 use crate::history::story::{DELIVERED, FrameKind, FrameRow, FrameSource, IN_FLIGHT, MarkEvent, MarkRow};
 use crate::node::{Command, Input, Note, Observation};
+use crate::record::payload::display_text;
 use crate::sim::{EventKind, WriteId};
 use crate::wire::ApiKey;
 

@@ -8,11 +8,11 @@ use super::scene::RecordView;
 use crate::experiment::{Fault, FaultKind, Presentation, Role};
 use crate::history::fault::FaultEvent;
 use crate::history::kinds::MarkKind;
-use crate::history::payload::{display_text, value_text};
 use crate::history::run::Snapshot;
 use crate::history::state::node_of;
 use crate::history::story::{MarkEvent, MarkRow};
 use crate::ordered::BTreeSet;
+use crate::record::payload::{display_text, value_text};
 use crate::sim::Verb;
 
 /// More sends are only counted.

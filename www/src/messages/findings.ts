@@ -56,7 +56,7 @@ const retryAdviceEn = ({ cause }: Facts): string =>
     ? "The application probably sent them again itself, and idempotence does not cover that. Leave retries to an idempotent producer, or let consumers discard copies by an id that stays the same."
     : cause === "new-sequence"
       ? "Idempotence did not apply, because the retry had another partition, producer id or epoch. Give records keys, leave retries to the producer, and wait for the first acknowledgement of each partition before sending more."
-      : "Enable idempotence (enable.idempotence=true; in kafkajs, idempotent: true).";
+      : "Enable idempotence (enable.idempotence=true; in kafkajs, idempotent: true), and do not send again in your own code after a timeout.";
 
 const en: Texts = {
   lost: ({ count, client, partition, offset, cause }) => ({
@@ -68,7 +68,7 @@ const en: Texts = {
   }),
   duplicate: (facts) => ({
     title: `${counted(facts.count, "record")} possibly duplicated by a retry`,
-    evidence: `${facts.client} sent records after a failed request, with the ${facts.cause === "other-headers" ? "key and value" : "key, value and headers"} of ones that were already written. The first extra copy is at offset ${facts.offset} of ${facts.partition}.`,
+    evidence: `${facts.client} sent records after a request that had failed or had no response yet, with the ${facts.cause === "other-headers" ? "key and value" : "key, value and headers"} of ones that were already written. The first extra copy is at offset ${facts.offset} of ${facts.partition}.`,
     advice: retryAdviceEn(facts),
   }),
   reordered: (facts) => ({
@@ -176,7 +176,7 @@ const retryAdviceZh = ({ cause }: Facts): string =>
     ? "这很可能是应用自己重发的，幂等对此无效。请把重试交给幂等生产者，或者让消费者按不变的业务 ID 去重。"
     : cause === "new-sequence"
       ? "重发时分区、生产者 ID 或纪元已经改变，幂等没有生效。请为消息设置 key，让生产者自己重试，并等每个分区的第一个批次确认后再继续发送。"
-      : "请开启幂等（enable.idempotence=true；kafkajs 中为 idempotent: true）。";
+      : "请开启幂等（enable.idempotence=true；kafkajs 中为 idempotent: true），并且不要在超时后自行重发。";
 
 const zh: Texts = {
   lost: ({ count, client, partition, offset, cause }) => ({

@@ -1,6 +1,7 @@
 //! How each kind of fault begins, and what an operator does after it.
 
 use super::{RESTART_AFTER, Trial};
+use crate::checker::frame_faults::CONNECTION_CLOSES_AFTER;
 use crate::checker::points::{LEAD, Point};
 use crate::checker::step::{Step, StepKind};
 use crate::experiment::exercise::{ExerciseFault, LONG_FAULT};
@@ -11,6 +12,8 @@ use crate::sim::Replayable;
 
 /// How long a leader runs without its followers before it crashes. They stay in the ISR.
 const FOLLOWERS_LAG_FOR: Duration = Duration::from_ms(300);
+/// Of a hanging call that does return. It is time enough for a commit.
+const RETURNS_BEFORE_CRASH: Duration = Duration::from_ms(20);
 
 /// What is still to be done to the process of a fault.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -50,12 +53,19 @@ impl Trial {
             }
             ExerciseFault::Crash => self.plan(last, command(ClientCommand::Crash)),
             ExerciseFault::Shutdown => self.plan(last, command(ClientCommand::Close)),
-            ExerciseFault::Throw if point.is_transient => self.plan(last, inject(JavaFault::ThrowOnce)),
+            ExerciseFault::Throw if point.is_variation => self.plan(last, inject(JavaFault::ThrowOnce)),
             ExerciseFault::Throw => self.plan(last, inject(JavaFault::Throw)),
             ExerciseFault::Hang => {
                 let usual = self.lab.programs().processing_time(point.owner).unwrap_or_default();
                 let takes = |time: Duration| Control::ProcessingTime { client: name.clone(), ms: time.as_ms() as u32 };
-                self.plan(last, takes(LONG_FAULT + LONG_FAULT));
+                self.plan(
+                    last,
+                    takes(if point.is_variation {
+                        Duration(LONG_FAULT.0 - RETURNS_BEFORE_CRASH.0)
+                    } else {
+                        LONG_FAULT + LONG_FAULT
+                    }),
+                );
                 self.plan(Instant(point.at.0 + 1), takes(usual));
                 self.plan(point.at + LONG_FAULT, command(ClientCommand::Crash));
             }
@@ -63,6 +73,10 @@ impl Trial {
             ExerciseFault::Pause => {
                 self.plan(last, inject(JavaFault::Pause));
                 self.plan_instance(point.at + RESTART_AFTER);
+            }
+            ExerciseFault::Expiry if point.is_variation => {
+                self.frame_faults.begin(point, is_restarted, self.trace.starts);
+                self.plan_outage(point.at + CONNECTION_CLOSES_AFTER, point.fault);
             }
             ExerciseFault::Outage | ExerciseFault::Expiry => self.plan_outage(first, point.fault),
             ExerciseFault::Failover => self.plan_failover(first),

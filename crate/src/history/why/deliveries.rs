@@ -4,9 +4,9 @@ use super::past::Past;
 use super::{Finding, Link, LinkEvent, WhyQuery, WhyReason};
 use crate::client::ConsumerSettings;
 use crate::history::observer::consumption::Consumed;
-use crate::history::payload::value_text;
 use crate::history::state::client_of;
 use crate::node::{Command, EffectKind, Input, Note, Observation, RemovalReason, Reply, TopicPartition};
+use crate::record::payload::value_text;
 use crate::runner::ProcessedRecord;
 use crate::sim::{Event, EventKind, Fault, ProcessId};
 

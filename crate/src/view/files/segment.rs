@@ -5,7 +5,7 @@ use std::num::NonZeroUsize;
 use serde::Serialize;
 
 use super::{Directory, File, FileKind, entries, js_safe};
-use crate::history::payload::{as_text, display_text};
+use crate::record::payload::{as_text, display_text};
 use crate::record::{Batch, EndTransactionMarker, LOG_OVERHEAD, MAGIC_VALUE_V2, RECORD_BATCH_OVERHEAD, Record};
 
 /// The records that are listed for one batch.

@@ -11,11 +11,11 @@ use super::scene::{RecordView, batch_view};
 use crate::history::accumulated::PartitionHistory;
 use crate::history::observer::Observer;
 use crate::history::observer::logs::{PartitionLog, ReplicaLog, visit_records};
-use crate::history::payload::{Payload, display_text, value_text};
 use crate::history::run::Snapshot;
 use crate::history::story::since;
 use crate::node::TopicPartition;
 use crate::record::Record;
+use crate::record::payload::{Payload, display_text, value_text};
 use crate::sorting::SharedSort;
 
 /// How much of a key or a header a row has.

@@ -8,12 +8,12 @@ use crate::history::accumulated::{ClientHistory, OlderRecords, Processed, Receiv
 use crate::history::observer::Observer;
 use crate::history::observer::consumption::Consumed;
 use crate::history::observer::logs::Presence;
-use crate::history::payload::{display_text, value_text};
 use crate::history::state;
 use crate::history::status::{RecordMark, Status};
 use crate::history::story::{FrameKind, FrameRow};
 use crate::node::{ConsumerRecord, TopicPartition};
 use crate::ordered::BTreeMap;
+use crate::record::payload::{display_text, value_text};
 use crate::runner::Thread;
 use crate::sim::WriteId;
 use crate::wire::ApiKey;

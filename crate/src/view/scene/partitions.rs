@@ -13,12 +13,12 @@ use crate::experiment::{Detail, Presentation};
 use crate::history::accumulated::PartitionHistory;
 use crate::history::observer::Observer;
 use crate::history::observer::logs::{Decoded, Entry, PartitionLog, ReplicaLog, decode};
-use crate::history::payload::{display_text, value_text};
 use crate::history::run::Snapshot;
 use crate::history::state::servers;
 use crate::history::status::RecordMark;
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
+use crate::record::payload::{display_text, value_text};
 use crate::record::{Batch, add_to_sequence};
 
 /// The decoded records of each batch that has a cell, by leader epoch and base offset. Replicas share them.

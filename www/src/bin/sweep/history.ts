@@ -3,11 +3,13 @@
 import type { RecordEvent } from "../../../pkg/steplog.js";
 import { counted } from "../../messages/plural.js";
 import type { HistoryEntry } from "../../report/summary.js";
+import { shortener } from "../../views/records/shortener.js";
 
 /** Those with events closest to the fault. */
 const PARTITIONS_MAX = 3;
 /** Without a restart: the affected write and its repetition. */
 const WRITES_MAX = 2;
+const VALUE_CHARACTERS_MAX = 40;
 
 /** Something that happened to the command's processes or requests. */
 export interface Step extends HistoryEntry {
@@ -28,6 +30,7 @@ const isLike = (one: RecordEvent, other: RecordEvent): boolean => one.kind === o
 export function historyOf(all: RecordEvent[], steps: Step[]): HistoryEntry[] {
   if (!steps[0]) return [];
   const events = inNearestPartitions(all, steps[0].us);
+  const labelOf = labeller(events);
   const history: HistoryEntry[] = [];
   const fetches: RecordEvent[] = [];
   for (const [index, step] of [undefined, ...steps].entries()) {
@@ -41,11 +44,21 @@ export function historyOf(all: RecordEvent[], steps: Step[]): HistoryEntry[] {
     if (step) history.push({ us: step.us, text: step.text });
     for (const event of merged.filter((event) => shown.has(event))) {
       const before = step?.isStart && fetches.findLast((fetch) => isLike(fetch, event));
-      history.push({ us: event.us, text: before ? resumption(event, before) : sentence(event) });
+      history.push({ us: event.us, text: before ? resumption(event, before) : sentence(event, labelOf) });
     }
     for (const event of merged) if (event.kind === "fetched" && event.count > 0) fetches.push(event);
   }
   return history;
+}
+
+function labeller(events: RecordEvent[]): (value: string) => string {
+  const isLong = (text: string): boolean => text.length > VALUE_CHARACTERS_MAX;
+  const long = [...new Set(events.flatMap(({ value }) => value ?? []))].filter(isLong).sort();
+  const shorten = long.length > 1 ? shortener(long) : String;
+  return (value) => {
+    const label = isLong(value) ? shorten(value) : value;
+    return isLong(label) ? `${[...label].slice(0, VALUE_CHARACTERS_MAX).join("")}…` : label;
+  };
 }
 
 function inNearestPartitions(events: RecordEvent[], us: number): RecordEvent[] {
@@ -104,10 +117,10 @@ function resumption(event: RecordEvent, before: RecordEvent): string {
   ].join("");
 }
 
-function sentence(event: RecordEvent): string {
+function sentence(event: RecordEvent, labelOf: (value: string) => string): string {
   const { kind, offset, count, value, error } = event;
   const [name, reader, range] = [nameOf(event), readerOf(event), offsets(offset, endOf(event))];
-  const records = counted(count, "record") + (value ? ` (${value}${count > 1 ? ", …" : ""})` : "");
+  const records = counted(count, "record") + (value ? ` (${labelOf(value)}${count > 1 ? ", …" : ""})` : "");
   return {
     sent: `A producer sent ${records} to ${name}.`,
     resent: `A producer sent ${records} to ${name} again.`,

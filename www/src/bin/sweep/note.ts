@@ -9,6 +9,7 @@ import { historyOf } from "./history.js";
 import { type Run, tailOf } from "./run.js";
 import { isExpected } from "./verdict.js";
 
+export const SELECTION = "The history has only the events next to the fault and to each restart.";
 const CLOCK = "Before the restart, the sweep moved the clock ahead until the groups had no members.";
 const HOLD = "Faults lists the request as a hold.";
 /** What would otherwise be surprising in the recording. */
@@ -16,7 +17,7 @@ const METHODS: Record<Kind, string> = {
   request: "",
   reject: "",
   crash: `Faults lists the request as a cut. ${CLOCK}`,
-  shutdown: CLOCK,
+  shutdown: `Faults does not list the signal. ${CLOCK}`,
   slow: HOLD,
   rebalance: `${HOLD} The first instance was paused until the second had joined.`,
   failover: `${HOLD} The sweep moved the clock ahead to the election.`,
@@ -29,7 +30,12 @@ export function noteOf(run: Run, title: string, sentences: string[]): RunNote {
     title,
     text: sentences.join(" "),
     output: stripVTControlCharacters(tailOf([check, command].find((one) => one?.failure)?.output ?? "")),
-    fault: fault && steps[0] && { us: steps[0].us, lesson: lessonOf(fault, run), method: METHODS[fault.kind] },
+    fault: fault &&
+      steps[0] && {
+        us: steps[0].us,
+        lesson: lessonOf(fault, run),
+        method: `${SELECTION} ${METHODS[fault.kind]}`.trim(),
+      },
     history: historyOf(events, steps),
     findings: run.recordedFindings.filter((finding) => !isCausedBySweep(finding, run)),
   };

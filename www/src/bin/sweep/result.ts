@@ -12,7 +12,7 @@ import { saveReport } from "../../report/save.js";
 import type { HistoryEntry, RunNote } from "../../report/summary.js";
 import { UsageError } from "../command.js";
 import type { Kind } from "./fault.js";
-import { noteOf } from "./note.js";
+import { SELECTION, noteOf } from "./note.js";
 import { type Run, tailOf } from "./run.js";
 import type { Sweep } from "./settings.js";
 import type { Verdict } from "./verdict.js";
@@ -119,7 +119,7 @@ async function save({ directory }: Sweep, note: RunNote, { cluster, command, che
 export function describe({ problems, checkOutput, history, repeat, report, log }: RunResult): string[] {
   const [first = [], ...others] = problems;
   const output = checkOutput ? checkOutput.split(/\r?\n/).map((line) => `| ${line}`) : [];
-  const events = history.map(({ text }, index) => `${index + 1}. ${text}`);
+  const events = history.map(({ text }, index) => `${index + 1}. ${text}`).concat(history.length > 0 ? SELECTION : []);
   const links = Object.entries({ Report: report, Output: log, Repeat: repeat });
   const lines = [
     first,

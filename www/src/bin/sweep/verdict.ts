@@ -82,6 +82,7 @@ export function judge(run: Evidence, baseline?: Evidence): Verdict {
     run.ignoredSigterm && NO_SHUTDOWN,
     (!check || harmFails) && run.incomplete,
     !check && doubtfulOutput(run, baseline),
+    !check && !copies && addedOutput(run, baseline),
     !check &&
       repeatsValues &&
       copies &&
@@ -165,6 +166,14 @@ function addedCopies({ fault, isHit, traffic }: Evidence, baseline: Evidence | u
 }
 
 const delivered = ({ traffic }: Evidence): number => traffic.written - traffic.uncommitted;
+
+/** A second send can have a new timestamp in its value. But a producer may also send more because the run is longer. */
+function addedOutput(run: Evidence, baseline: Evidence | undefined): string | undefined {
+  const added = baseline && run.fault?.kind === "slow" ? delivered(run) - delivered(baseline) : 0;
+  return added > 0
+    ? `The command wrote ${counted(added, "record")} more than without a fault. Pass --check to tell whether it sent one again.`
+    : undefined;
+}
 
 /** A lower count alone proves nothing, because a producer may send for a fixed time. */
 function missingRecords(run: Evidence, baseline: Evidence | undefined): string | undefined {
