@@ -188,7 +188,7 @@ const zh: Texts = {
   }),
   duplicate: (facts) => ({
     title: `重试可能导致 ${facts.count} 条消息重复`,
-    evidence: `${facts.client} 在请求失败后发送的消息，与已写入日志的消息有相同的 ${facts.cause === "other-headers" ? "key 和 value" : "key、value 和 header"}。第一个这样的批次在 ${facts.partition} 的位移 ${facts.offset}。`,
+    evidence: `${facts.client} 在请求失败或尚未得到响应时发送的消息，与已写入日志的消息有相同的 ${facts.cause === "other-headers" ? "key 和 value" : "key、value 和 header"}。第一个这样的批次在 ${facts.partition} 的位移 ${facts.offset}。`,
     advice: retryAdviceZh(facts),
   }),
   reordered: (facts) => ({
