@@ -44,7 +44,8 @@ test.describe("without script", () => {
     for (const url of ["delivery.html", "experiments/bill-once.html"]) {
       await page.goto(`/book/en/${url}`);
       await expect(page.getByText("Each order must have exactly one row")).toBeVisible();
-      expect(await page.content()).not.toMatch(/make the second write harmless|insertIfAbsent\(/);
+      // The chapter's own ledger inserts into `processed`.
+      expect(await page.content()).not.toMatch(/make the second write harmless|insertIfAbsent\((?!.{0,60}processed)/);
     }
   });
 
