@@ -175,7 +175,11 @@ fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
         ExerciseFault::LostResponse => message!("check-connection-closed", step),
         ExerciseFault::Hang if point.is_variation => message!("check-hang-returns", record, seconds),
         ExerciseFault::Hang => message!("check-hang", record, seconds),
-        ExerciseFault::RetriableError => message!("check-retriable-error", record),
+        ExerciseFault::RetriableError => {
+            // Every batch of the request fails.
+            let concerned = item.filter(|_| point.step.as_ref().is_some_and(|step| step.concerns(item)));
+            message!("check-retriable-error", record = concerned.map_or(record, excerpt))
+        }
         ExerciseFault::Reject => message!("check-reject", record),
         ExerciseFault::Outage => message!("check-outage", seconds),
         ExerciseFault::Expiry if point.is_variation => {

@@ -61,6 +61,7 @@ impl FrameFaults {
             ExerciseFault::LostResponse | ExerciseFault::Expiry => return self.lost.extend(step.request),
             ExerciseFault::Slow => return self.slow.extend(step.request),
             ExerciseFault::Reject => (ErrorCode::INVALID_RECORD, is_restarted.then_some(point.at + LONG_FAULT)),
+            _ if point.is_variation => (ErrorCode::NOT_ENOUGH_REPLICAS, Some(point.at + LONG_FAULT)),
             // A program that sleeps between its sends must still have the batch in its retries when it sends the next.
             _ => {
                 let last_send = point.run.iter().rfind(|step| step.kind == StepKind::Send).map_or(point.at, |it| it.at);

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use super::step::{Step, StepKind};
-use crate::experiment::exercise::ExerciseFault;
+use crate::experiment::exercise::{ExerciseFault, LONG_FAULT};
 use crate::experiment::fault_points::spread;
 use crate::node::{Duration, Instant};
 
@@ -15,8 +15,8 @@ pub(super) const LEAD: Duration = Duration::from_us(10);
 #[derive(Debug, Clone)]
 pub(super) struct Point {
     pub fault: ExerciseFault,
-    /// An exception that is thrown only once, a hanging call that returns before the crash, or an
-    /// expiry that begins after its request has been handled.
+    /// An exception that is thrown only once, a hanging call that returns before the crash, an
+    /// expiry that begins after its request has been handled, or the long form of a short fault.
     pub is_variation: bool,
     /// The instant of `step`. For a hang, an exception or a shutdown, that of the call of `handle`.
     pub at: Instant,
@@ -34,6 +34,28 @@ impl Point {
     /// Before this instant, its run is the same as the one without it.
     pub fn begins(&self) -> Instant {
         Instant(self.at.0.saturating_sub(LEAD.0 + 1))
+    }
+
+    /// The followers are cut off until a send expires, so it is an expiry too.
+    pub fn is_long_failover(&self) -> bool {
+        self.is_variation && self.fault == ExerciseFault::Failover
+    }
+
+    pub fn is_one_of(&self, faults: &[ExerciseFault]) -> bool {
+        faults.contains(&self.fault) || (self.is_long_failover() && faults.contains(&ExerciseFault::Expiry))
+    }
+
+    pub fn duration_max(&self) -> Duration {
+        match self.fault {
+            _ if self.is_long_failover() => ExerciseFault::Expiry.duration_max(),
+            ExerciseFault::RetriableError if self.is_variation => LONG_FAULT,
+            fault => fault.duration_max(),
+        }
+    }
+
+    /// The long form of a short fault is not, because a second fault could then make a send expire.
+    pub fn is_paired(&self) -> bool {
+        self.fault.is_paired() && self.duration_max() == self.fault.duration_max()
     }
 }
 
@@ -84,7 +106,7 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
     };
     let variations = match fault {
         ExerciseFault::Throw | ExerciseFault::Expiry => 3,
-        ExerciseFault::Hang => 1,
+        ExerciseFault::Hang | ExerciseFault::RetriableError | ExerciseFault::Failover => 1,
         _ => 0,
     };
     sample(limit, false).chain(sample(variations, true)).collect()

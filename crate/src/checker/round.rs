@@ -121,14 +121,15 @@ impl Round {
         let all = || self.exercise.faults.iter().flat_map(|fault| points(*fault, &steps, self.kind.points_max(*fault)));
         match self.trial.points.as_slice() {
             [] => {
-                self.untried = all().rev().collect();
+                let allows_long_failover =
+                    self.exercise.faults.contains(&ExerciseFault::Expiry) && self.trial.keeps_eligible_follower();
+                self.untried = all().rev().filter(|point| allows_long_failover || !point.is_long_failover()).collect();
                 (self.baseline, self.exits) = (self.trial.trace.history.clone(), self.trial.has_exited());
             }
-            [first] if self.kind == RoundKind::First && first.fault.is_paired() => {
+            [first] if self.kind == RoundKind::First && first.is_paired() => {
                 let is_repeatable = !first.fault.is_once_in_a_run();
                 let follows = |next: &Point| next.begins() > first.at && (is_repeatable || next.fault != first.fault);
-                self.passed
-                    .push((first.clone(), all().filter(|next| next.fault.is_paired()).filter(follows).collect()));
+                self.passed.push((first.clone(), all().filter(Point::is_paired).filter(follows).collect()));
             }
             _ => {}
         }

@@ -28,6 +28,8 @@ struct Process {
     has_lost_main: bool,
     /// A call has thrown, so it may stop polling and exit.
     has_failed: bool,
+    /// It has had a shutdown signal. Its lifecycle no longer says so in the event of its exit.
+    is_stopping: bool,
     /// Of its last poll.
     poll_line: Option<u32>,
     /// When its last poll returned, unless it is in one.
@@ -202,7 +204,8 @@ impl ProgramTrace {
                 process.in_database_transaction.clear();
             }
             let lifecycle = programs.lifecycle(owner);
-            if !process.has_failed && !lifecycle.is_interrupted {
+            process.is_stopping |= lifecycle.is_interrupted;
+            if !process.has_failed && !process.is_stopping {
                 self.measure_poll_gap(process, now);
             }
             self.is_threaded |= lifecycle.is_threaded;

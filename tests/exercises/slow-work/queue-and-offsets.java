@@ -21,3 +21,5 @@ try {
 } finally {
     worker.shutdownNow();
 }
+// A slow exit is no gap between polls.
+Thread.sleep(2000);

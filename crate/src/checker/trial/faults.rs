@@ -4,9 +4,10 @@ use super::{RESTART_AFTER, Trial};
 use crate::checker::frame_faults::CONNECTION_CLOSES_AFTER;
 use crate::checker::points::{LEAD, Point};
 use crate::checker::step::{Step, StepKind};
+use crate::config::topic_key;
 use crate::experiment::exercise::{ExerciseFault, LONG_FAULT};
 use crate::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
-use crate::history::state::groups;
+use crate::history::state::{groups, servers};
 use crate::node::{Duration, GroupState, Instant};
 use crate::sim::Replayable;
 
@@ -79,7 +80,7 @@ impl Trial {
                 self.plan_outage(point.at + CONNECTION_CLOSES_AFTER, point.fault);
             }
             ExerciseFault::Outage | ExerciseFault::Expiry => self.plan_outage(first, point.fault),
-            ExerciseFault::Failover => self.plan_failover(first),
+            ExerciseFault::Failover => self.plan_failover(first, point.duration_max().max(FOLLOWERS_LAG_FOR)),
         }
     }
 
@@ -103,13 +104,20 @@ impl Trial {
         }
     }
 
-    fn plan_failover(&mut self, at: Instant) {
+    /// Whether a follower of the first topic can still be elected after all of them have left the ISR (KIP-966).
+    pub fn keeps_eligible_follower(&self) -> bool {
+        let Some((image, topic)) = self.lab.metadata().zip(self.lab.experiment().topics.first()) else { return false };
+        let min_isr = |config| image.topic_configs(&topic.name, config).get(topic_key!("min.insync.replicas" as i32));
+        image.is_elr_enabled() && servers(&self.lab).all(|(_, server)| min_isr(server.config()) > 1)
+    }
+
+    fn plan_failover(&mut self, at: Instant, lag: Duration) {
         let Some((leader, replicas)) = self.first_partition() else { return };
         // After a mere kill, its kernel would still deliver the Fetch responses that it has written.
-        self.plan(at + FOLLOWERS_LAG_FOR, Control::Node { node: leader, command: NodeCommand::CutPower });
+        self.plan(at + lag, Control::Node { node: leader, command: NodeCommand::CutPower });
         for node in replicas.into_iter().filter(|node| *node != leader) {
             self.plan(at, Control::Node { node, command: NodeCommand::Isolate });
-            self.plan(at + FOLLOWERS_LAG_FOR, Control::Node { node, command: NodeCommand::Reconnect });
+            self.plan(at + lag, Control::Node { node, command: NodeCommand::Reconnect });
         }
     }
 

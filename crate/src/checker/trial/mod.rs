@@ -236,7 +236,7 @@ impl Trial {
             Lifecycle { ending: Some(Ending::Stopped { .. }), .. } => programs.failure(owner),
             lifecycle => lifecycle.busy_notice.map(|_| message!("check-busy")),
         });
-        let long_faults = self.points.iter().filter(|point| point.fault.is_long()).count() as u64;
+        let long_faults = self.points.iter().filter(|point| point.duration_max() > Duration::ZERO).count() as u64;
         if let Some(why) =
             stopped.or_else(|| programs.failure_messages().last().filter(|_| programs.is_stopped()).cloned())
         {
@@ -252,7 +252,7 @@ impl Trial {
 
     fn unmet(&self) -> Option<Unmet> {
         let is_waived = |it: &Requirement| {
-            self.points[..self.begun_points].iter().any(|point| it.without_faults.contains(&point.fault))
+            self.points[..self.begun_points].iter().any(|point| point.is_one_of(&it.without_faults))
                 || (it.unless_error && self.instances().any(|instance| instance.last_error.is_some()))
         };
         first_unmet(self.exercise.requirements.iter().filter(|it| !is_waived(it)), &self.lab, &self.trace)
@@ -263,7 +263,7 @@ impl Trial {
     }
 
     fn deadline(&self) -> Instant {
-        let ends = self.points.iter().map(|point| point.at + point.fault.duration_max());
+        let ends = self.points.iter().map(|point| point.at + point.duration_max());
         ends.chain(self.lab.begun()).max().unwrap_or_default() + DURATION_MAX
     }
 
