@@ -32,6 +32,7 @@ check-hang = `handle` did not return for { $record }, and { $seconds } s later t
 check-connection-closed = The connection closed right after { $step }.
 check-repeats = Without any fault, { $step } at least { $count } times.
 check-task-failed = A task of an executor threw this exception. Only its `Future` reports that: { $exception }
+check-long-failover = The leader crashed after its followers had been cut off for { $seconds } s.
 check-failover = The leader crashed while its followers were behind.
 check-line = line { $line }
 check-the-program = the program

@@ -29,6 +29,7 @@ check-hang = `handle` 处理“{ $record }”时卡住，{ $seconds } 秒后进�
 check-connection-closed = { $step }之后，连接随即断开。
 check-repeats = 在没有故障的情况下，同一个操作重复了至少 { $count } 次：{ $step }。
 check-task-failed = 线程池中的任务抛出了异常，这个异常只保存在它的 `Future` 中：{ $exception }
+check-long-failover = follower 与 leader 断开 { $seconds } 秒后，leader 宕机了。
 check-failover = leader 在 follower 还没追上时宕机了。
 check-line = 第 { $line } 行
 check-the-program = 程序

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::frame_faults::RESPONSE_DELAY;
 use super::history::Subject;
-use super::points::Point;
+use super::points::{Point, Variation};
 use super::requirements::{Unmet, find_record};
 use super::round::Round;
 use super::step::{Step, StepKind};
@@ -165,7 +165,7 @@ fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
     let Some(step) = step else {
         return message!("check-crash-after", after = Message::list(Vec::from_iter(previous)));
     };
-    let seconds = point.fault.duration_max().as_ms() / 1000;
+    let seconds = point.duration_max().as_ms() / 1000;
     match point.fault {
         ExerciseFault::Crash => match previous {
             Some(after) => message!("check-crash-between", after, before = step),
@@ -173,7 +173,7 @@ fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
         },
         ExerciseFault::LostResponse if has_response => message!("check-lost-response", step),
         ExerciseFault::LostResponse => message!("check-connection-closed", step),
-        ExerciseFault::Hang if point.is_variation => message!("check-hang-returns", record, seconds),
+        ExerciseFault::Hang if point.is(Variation::HangThatReturns) => message!("check-hang-returns", record, seconds),
         ExerciseFault::Hang => message!("check-hang", record, seconds),
         ExerciseFault::RetriableError => {
             // Every batch of the request fails.
@@ -182,10 +182,11 @@ fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
         }
         ExerciseFault::Reject => message!("check-reject", record),
         ExerciseFault::Outage => message!("check-outage", seconds),
-        ExerciseFault::Expiry if point.is_variation => {
+        ExerciseFault::Expiry if point.is(Variation::ExpiryAfterRequest) => {
             message!("check-expiry-after", expiry = message!("check-expiry", seconds), step)
         }
         ExerciseFault::Expiry => message!("check-expiry", seconds),
+        ExerciseFault::Failover if point.is(Variation::LongFailover) => message!("check-long-failover", seconds),
         ExerciseFault::Failover => message!("check-failover"),
         ExerciseFault::Shutdown => message!("check-shutdown", step),
         ExerciseFault::Slow => message!("check-slow", seconds = RESPONSE_DELAY.as_ms() / 1000, step),

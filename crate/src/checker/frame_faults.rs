@@ -1,6 +1,6 @@
 //! The faults of a run that affect requests and responses.
 
-use super::points::Point;
+use super::points::{Point, Variation};
 use super::step::{Request, Step, StepKind};
 use crate::experiment::exercise::{ExerciseFault, FAILURES_MAX, LONG_FAULT};
 use crate::node::{Duration, EffectKind, Instant};
@@ -61,7 +61,9 @@ impl FrameFaults {
             ExerciseFault::LostResponse | ExerciseFault::Expiry => return self.lost.extend(step.request),
             ExerciseFault::Slow => return self.slow.extend(step.request),
             ExerciseFault::Reject => (ErrorCode::INVALID_RECORD, is_restarted.then_some(point.at + LONG_FAULT)),
-            _ if point.is_variation => (ErrorCode::NOT_ENOUGH_REPLICAS, Some(point.at + LONG_FAULT)),
+            _ if point.is(Variation::LongRetriableError) => {
+                (ErrorCode::NOT_ENOUGH_REPLICAS, Some(point.at + point.duration_max()))
+            }
             // A program that sleeps between its sends must still have the batch in its retries when it sends the next.
             _ => {
                 let last_send = point.run.iter().rfind(|step| step.kind == StepKind::Send).map_or(point.at, |it| it.at);

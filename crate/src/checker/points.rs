@@ -12,12 +12,64 @@ use crate::node::{Duration, Instant};
 /// How long before its step a fault may act. Each action has a microsecond of its own.
 pub(super) const LEAD: Duration = Duration::from_us(10);
 
+/// The second form of a kind of fault, which is tried at only a few steps.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Variation {
+    /// A retry of the call succeeds.
+    ThrowOnce,
+    /// The call returns right before the crash.
+    HangThatReturns,
+    /// The signal comes when two thirds of a call of `handle` are over.
+    ShutdownInCall,
+    /// The broker has handled the request, and its response is lost.
+    ExpiryAfterRequest,
+    LongRetriableError,
+    /// The followers are cut off until a send expires, so it is an expiry too.
+    LongFailover,
+}
+
+impl Variation {
+    fn of(fault: ExerciseFault) -> Option<Variation> {
+        Some(match fault {
+            ExerciseFault::Throw => Variation::ThrowOnce,
+            ExerciseFault::Hang => Variation::HangThatReturns,
+            ExerciseFault::Shutdown => Variation::ShutdownInCall,
+            ExerciseFault::Expiry => Variation::ExpiryAfterRequest,
+            ExerciseFault::RetriableError => Variation::LongRetriableError,
+            ExerciseFault::Failover => Variation::LongFailover,
+            _ => return None,
+        })
+    }
+
+    /// `None` unless it is the long form of a short fault.
+    fn long_duration(self) -> Option<Duration> {
+        match self {
+            Variation::LongRetriableError => Some(LONG_FAULT),
+            Variation::LongFailover => Some(ExerciseFault::Expiry.duration_max()),
+            _ => None,
+        }
+    }
+
+    /// Its points, given all those of the usual form.
+    fn points(self, usual: &[Point]) -> Vec<Point> {
+        let points = match self {
+            Variation::ShutdownInCall => Vec::from_iter(late_in_call(usual)),
+            Variation::ThrowOnce | Variation::ExpiryAfterRequest => sample(usual, 3),
+            _ => sample(usual, 1),
+        };
+        points.into_iter().map(|point| Point { variation: Some(self), ..point }).collect()
+    }
+}
+
+/// Whether any form of it lasts long, in an exercise that has no other kind.
+pub(super) fn can_last_long(fault: ExerciseFault) -> bool {
+    fault.is_long() || Variation::of(fault) == Some(Variation::LongRetriableError)
+}
+
 #[derive(Debug, Clone)]
 pub(super) struct Point {
     pub fault: ExerciseFault,
-    /// An exception that is thrown only once, a hanging call that returns before the crash, an
-    /// expiry that begins after its request has been handled, or the long form of a short fault.
-    pub is_variation: bool,
+    pub variation: Option<Variation>,
     /// The instant of `step`. For a hang, an exception or a shutdown, that of the call of `handle`.
     pub at: Instant,
     /// The program's client.
@@ -36,26 +88,25 @@ impl Point {
         Instant(self.at.0.saturating_sub(LEAD.0 + 1))
     }
 
-    /// The followers are cut off until a send expires, so it is an expiry too.
-    pub fn is_long_failover(&self) -> bool {
-        self.is_variation && self.fault == ExerciseFault::Failover
+    pub fn is(&self, variation: Variation) -> bool {
+        self.variation == Some(variation)
+    }
+
+    pub fn is_in_failing_call(&self) -> bool {
+        self.step.as_ref().is_some_and(|step| step.kind == StepKind::Fail)
     }
 
     pub fn is_one_of(&self, faults: &[ExerciseFault]) -> bool {
-        faults.contains(&self.fault) || (self.is_long_failover() && faults.contains(&ExerciseFault::Expiry))
+        faults.contains(&self.fault) || (self.is(Variation::LongFailover) && faults.contains(&ExerciseFault::Expiry))
     }
 
     pub fn duration_max(&self) -> Duration {
-        match self.fault {
-            _ if self.is_long_failover() => ExerciseFault::Expiry.duration_max(),
-            ExerciseFault::RetriableError if self.is_variation => LONG_FAULT,
-            fault => fault.duration_max(),
-        }
+        self.variation.and_then(Variation::long_duration).unwrap_or(self.fault.duration_max())
     }
 
     /// The long form of a short fault is not, because a second fault could then make a send expire.
     pub fn is_paired(&self) -> bool {
-        self.fault.is_paired() && self.duration_max() == self.fault.duration_max()
+        self.fault.is_paired() && self.variation.and_then(Variation::long_duration).is_none()
     }
 }
 
@@ -81,7 +132,7 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
     };
     let point = |at, owner, step| {
         let previous = steps.iter().rfind(|earlier| earlier.owner == owner && earlier.at < at).cloned();
-        Point { fault, is_variation: false, at, owner, step, previous, run: Arc::clone(steps) }
+        Point { fault, variation: None, at, owner, step, previous, run: Arc::clone(steps) }
     };
     let at = |step: &Step| match step.kind {
         StepKind::Handle { called_at }
@@ -99,15 +150,21 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
     if fault == ExerciseFault::Crash || fault.is_once_in_a_run() {
         points.dedup_by_key(|point| (point.at, point.owner));
     }
-    let sample = |limit, is_variation| {
-        let kept = spread(points.len(), limit);
-        let kept = points.iter().enumerate().filter(move |(index, _)| kept.contains(index));
-        kept.map(move |(_, point)| Point { is_variation, ..point.clone() })
-    };
-    let variations = match fault {
-        ExerciseFault::Throw | ExerciseFault::Expiry => 3,
-        ExerciseFault::Hang | ExerciseFault::RetriableError | ExerciseFault::Failover => 1,
-        _ => 0,
-    };
-    sample(limit, false).chain(sample(variations, true)).collect()
+    let variations = Variation::of(fault).map(|variation| variation.points(&points));
+    sample(&points, limit).into_iter().chain(variations.into_iter().flatten()).collect()
+}
+
+fn sample(points: &[Point], limit: usize) -> Vec<Point> {
+    let kept = spread(points.len(), limit);
+    points.iter().enumerate().filter(|(index, _)| kept.contains(index)).map(|(_, point)| point.clone()).collect()
+}
+
+/// In the first call of `handle` that succeeds. In a run with a failing call, the first one after that.
+fn late_in_call(points: &[Point]) -> Option<Point> {
+    let failure = points.iter().position(Point::is_in_failing_call).unwrap_or(0);
+    points[failure..].iter().find_map(|point| {
+        let Step { kind: StepKind::Handle { called_at }, at, .. } = point.step.as_ref()? else { return None };
+        let at = *called_at + Duration(at.since(*called_at).0 / 3 * 2);
+        (at > *called_at).then(|| Point { at, ..point.clone() })
+    })
 }

@@ -6,8 +6,7 @@
 use std::sync::Arc;
 
 use super::history::History;
-use super::points::{Point, points};
-use super::step::StepKind;
+use super::points::{Point, Variation, points};
 use super::trial::{Status, Trial};
 use crate::experiment::exercise::{DataSet, Exercise, ExerciseFault};
 use crate::experiment::{Experiment, KnobValue};
@@ -21,7 +20,9 @@ const POINTS_MAX: usize = 100;
 const LATER_POINTS_MAX: usize = 9;
 const LATER_LONG_POINTS_MAX: usize = 3;
 const PAIRS_MAX: usize = 20;
-const INTERRUPTED_RETRIES: usize = 3;
+/// Chance would rarely choose these pairs of an exception and a shutdown, so they come first.
+const SHUTDOWNS_IN_FAILING_CALL: usize = 3;
+const SHUTDOWNS_IN_NEXT_CALL: usize = 2;
 /// No further pair is tried after they have had this many events, so that a program that polls often is checked in time.
 const EVENTS_OF_PAIRS_MAX: u64 = 50_000;
 const KEYFRAMES_MAX: usize = 32;
@@ -123,7 +124,9 @@ impl Round {
             [] => {
                 let allows_long_failover =
                     self.exercise.faults.contains(&ExerciseFault::Expiry) && self.trial.keeps_eligible_follower();
-                self.untried = all().rev().filter(|point| allows_long_failover || !point.is_long_failover()).collect();
+                // It comes last, so that a program that fails at any expiry is told of the plain one.
+                let last = all().filter(|point| allows_long_failover && point.is(Variation::LongFailover));
+                self.untried = all().filter(|point| !point.is(Variation::LongFailover)).chain(last).rev().collect();
                 (self.baseline, self.exits) = (self.trial.trace.history.clone(), self.trial.has_exited());
             }
             [first] if self.kind == RoundKind::First && first.is_paired() => {
@@ -148,12 +151,19 @@ impl Round {
             .enumerate()
             .flat_map(|(first, (_, next))| (0..next.len()).map(move |next| (first, next)));
         let mut untried: Vec<_> = all.filter(|pair| !self.pairs.contains(pair)).collect();
-        // A loop that retries `while (running)` also ends at a shutdown. Chance would rarely choose that pair.
-        let interrupts_retry = |&(first, next): &(usize, usize)| {
-            self.passed[first].1[next].step.as_ref().is_some_and(|step| step.kind == StepKind::Fail)
+        // A loop that retries `while (running)` also ends at a shutdown.
+        let is_in_failing_call = |&(first, next): &(usize, usize)| self.passed[first].1[next].is_in_failing_call();
+        // A program that waits for its workers may overlook that one has failed.
+        let is_in_next_call = |&(first, next): &(usize, usize)| {
+            let (first, following) = &self.passed[first];
+            first.fault == ExerciseFault::Throw && following[next].is(Variation::ShutdownInCall)
         };
-        if self.pairs.len() < INTERRUPTED_RETRIES && untried.iter().any(interrupts_retry) {
-            untried.retain(interrupts_retry);
+        if self.pairs.len() < SHUTDOWNS_IN_FAILING_CALL && untried.iter().any(is_in_failing_call) {
+            untried.retain(is_in_failing_call);
+        } else if self.pairs.len() < SHUTDOWNS_IN_FAILING_CALL + SHUTDOWNS_IN_NEXT_CALL
+            && let Some(earliest) = untried.iter().copied().find(is_in_next_call)
+        {
+            untried = vec![earliest];
         }
         if untried.is_empty() || self.pairs.len() == PAIRS_MAX || self.events_of_pairs > EVENTS_OF_PAIRS_MAX {
             return None;

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::failure::Failure;
-use super::points::Point;
+use super::points::{Point, can_last_long};
 use super::round::{Round, RoundKind};
 use crate::experiment::KnobValue;
 use crate::experiment::exercise::{DataSet, ExerciseFault};
@@ -84,7 +84,7 @@ impl Verdict {
 pub(crate) fn checked_with(data_sets: &[DataSet]) -> Message {
     let kinds = faults(data_sets).map(noun).chain([message!("check-delayed-threads")]);
     let mut sentence = message!("check-with", faults = Message::list(kinds.collect()));
-    if faults(data_sets).any(|fault| fault.is_long() || fault == ExerciseFault::RetriableError) {
+    if faults(data_sets).any(can_last_long) {
         sentence = message!("check-with-long", sentence);
     }
     for (_, value) in data_sets.iter().skip(1).filter_map(|data_set| data_set.choice.as_ref()) {

@@ -119,6 +119,10 @@ impl TopicConfigs<'_> {
         key.parse(self.explicit(key.name()).map(|(value, _)| value).as_deref())
     }
 
+    pub(crate) fn min_insync_replicas(&self) -> i32 {
+        self.get(topic_key!("min.insync.replicas" as i32))
+    }
+
     /// The values that a partition's leader needs, parsed.
     pub fn resolve(&self) -> TopicConfig {
         let policy = self.get(topic_key!("cleanup.policy" as Vec<String>));
@@ -130,7 +134,7 @@ impl TopicConfigs<'_> {
             log_append_time: self.get(topic_key!("message.timestamp.type" as String)) == "LogAppendTime",
             timestamp_before_max_ms: self.get(topic_key!("message.timestamp.before.max.ms" as i64)),
             timestamp_after_max_ms: self.get(topic_key!("message.timestamp.after.max.ms" as i64)),
-            min_insync_replicas: self.get(topic_key!("min.insync.replicas" as i32)),
+            min_insync_replicas: self.min_insync_replicas(),
             unclean_leader_election: self.get(topic_key!("unclean.leader.election.enable" as bool)),
             compression: match self.get(topic_key!("compression.type" as String)).as_str() {
                 "uncompressed" => Some(Compression::NONE),

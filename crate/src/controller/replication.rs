@@ -39,7 +39,7 @@ impl<'a> ReplicationControl<'a> {
 
         let replicas = topic.partitions.values().next().map_or(0, |partition| partition.replicas.len());
         LeaderRules {
-            min_isr: usize::try_from(configs.get(topic_key!("min.insync.replicas" as i32))).unwrap_or(1).min(replicas),
+            min_isr: usize::try_from(configs.min_insync_replicas()).unwrap_or(1).min(replicas),
             unclean: configs.get(topic_key!("unclean.leader.election.enable" as bool)),
         }
     }

@@ -2,9 +2,8 @@
 
 use super::{RESTART_AFTER, Trial};
 use crate::checker::frame_faults::CONNECTION_CLOSES_AFTER;
-use crate::checker::points::{LEAD, Point};
+use crate::checker::points::{LEAD, Point, Variation};
 use crate::checker::step::{Step, StepKind};
-use crate::config::topic_key;
 use crate::experiment::exercise::{ExerciseFault, LONG_FAULT};
 use crate::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
 use crate::history::state::{groups, servers};
@@ -54,14 +53,14 @@ impl Trial {
             }
             ExerciseFault::Crash => self.plan(last, command(ClientCommand::Crash)),
             ExerciseFault::Shutdown => self.plan(last, command(ClientCommand::Close)),
-            ExerciseFault::Throw if point.is_variation => self.plan(last, inject(JavaFault::ThrowOnce)),
+            ExerciseFault::Throw if point.is(Variation::ThrowOnce) => self.plan(last, inject(JavaFault::ThrowOnce)),
             ExerciseFault::Throw => self.plan(last, inject(JavaFault::Throw)),
             ExerciseFault::Hang => {
                 let usual = self.lab.programs().processing_time(point.owner).unwrap_or_default();
                 let takes = |time: Duration| Control::ProcessingTime { client: name.clone(), ms: time.as_ms() as u32 };
                 self.plan(
                     last,
-                    takes(if point.is_variation {
+                    takes(if point.is(Variation::HangThatReturns) {
                         Duration(LONG_FAULT.0 - RETURNS_BEFORE_CRASH.0)
                     } else {
                         LONG_FAULT + LONG_FAULT
@@ -75,7 +74,7 @@ impl Trial {
                 self.plan(last, inject(JavaFault::Pause));
                 self.plan_instance(point.at + RESTART_AFTER);
             }
-            ExerciseFault::Expiry if point.is_variation => {
+            ExerciseFault::Expiry if point.is(Variation::ExpiryAfterRequest) => {
                 self.frame_faults.begin(point, is_restarted, self.trace.starts);
                 self.plan_outage(point.at + CONNECTION_CLOSES_AFTER, point.fault);
             }
@@ -107,7 +106,7 @@ impl Trial {
     /// Whether a follower of the first topic can still be elected after all of them have left the ISR (KIP-966).
     pub fn keeps_eligible_follower(&self) -> bool {
         let Some((image, topic)) = self.lab.metadata().zip(self.lab.experiment().topics.first()) else { return false };
-        let min_isr = |config| image.topic_configs(&topic.name, config).get(topic_key!("min.insync.replicas" as i32));
+        let min_isr = |config| image.topic_configs(&topic.name, config).min_insync_replicas();
         image.is_elr_enabled() && servers(&self.lab).all(|(_, server)| min_isr(server.config()) > 1)
     }
 

@@ -4,7 +4,6 @@ mod replica;
 
 pub(crate) use replica::{Decoded, Entry, ReplicaLog, decode, visit_records};
 
-use crate::config::topic_key;
 use crate::history::accumulated::{Append, History, Leadership, PartitionHistory, Send, SendState, TAIL_OFFSETS};
 use crate::history::state::servers;
 use crate::history::status::RecordMark;
@@ -99,9 +98,8 @@ impl Metadata {
             Some(registration) => registration.replicas.clone(),
             None => known?.replicas.keys().copied().collect(),
         };
-        let min_isr = newest.map_or(1, |(image, config)| {
-            image.topic_configs(&name.topic, config).get(topic_key!("min.insync.replicas" as i32))
-        });
+        let min_isr =
+            newest.map_or(1, |(image, config)| image.topic_configs(&name.topic, config).min_insync_replicas());
         let lists =
             registration.map(|it| [&it.adding_replicas, &it.removing_replicas, &it.last_known_elr].map(Vec::clone));
         let ([adding, removing, last_known_elr], min_isr) =
