@@ -27,22 +27,20 @@ function run(what, program, ...args) {
   if (result.status !== 0) throw new Error(`could not install ${what}: ${program} ${args.join(" ")}`);
 }
 
+/** The jar of a Maven artifact, such as `junit:junit:4.13.2`. */
+export function mavenJar(artifact) {
+  mkdirSync(home, { recursive: true });
+  const jars = join(home, "java");
+  const jar = join(jars, `${artifact.split(":").slice(1).join("-")}.jar`);
+  if (!existsSync(jar))
+    run(artifact, "mvn", "-q", "-B", "dependency:copy", `-Dartifact=${artifact}`, `-DoutputDirectory=${jars}`);
+  return jar;
+}
+
 /** The jar of this kafka-clients version, followed by its dependencies from Apache Kafka 4.3.0. */
 export function javaClientClassPath(version) {
-  mkdirSync(home, { recursive: true });
   oracle(oracleHome(), 0, "cp");
-  const jars = join(home, "java");
-  const jar = join(jars, `kafka-clients-${version}.jar`);
-  if (!existsSync(jar))
-    run(
-      `kafka-clients ${version}`,
-      "mvn",
-      "-q",
-      "-B",
-      "dependency:copy",
-      `-Dartifact=org.apache.kafka:kafka-clients:${version}`,
-      `-DoutputDirectory=${jars}`,
-    );
+  const jar = mavenJar(`org.apache.kafka:kafka-clients:${version}`);
   const libs = join(oracleHome(), "libs");
   const others = readdirSync(libs).filter((file) => !/^(kafka|connect)/.test(file));
   return [jar, ...others.map((file) => join(libs, file))].join(":");

@@ -16,6 +16,10 @@ public final class Class<T> implements Serializable {
     }
     public String getName() { return Vm.className(type); }
     public String getSimpleName() { return Vm.simpleName(type); }
+    public String getCanonicalName() {
+        if (isArray()) Vm.unsupported("Class.getCanonicalName of an array");
+        return getName().matches(".*[$][0-9].*") ? null : getName().replace('$', '.');
+    }
     public boolean isArray() { return getName().startsWith("["); }
     public boolean isPrimitive() { return " boolean byte char short int long float double void ".contains(" " + getName() + " "); }
     public boolean isInterface() {

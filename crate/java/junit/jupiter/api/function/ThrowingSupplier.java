@@ -1,0 +1,3 @@
+package org.junit.jupiter.api.function;
+
+public interface ThrowingSupplier<T> { T get() throws Throwable; }
