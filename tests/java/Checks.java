@@ -1,7 +1,7 @@
 // What the programs in programs/jdk and programs/kafka share. They extend this class.
 import java.time.Duration;
 import java.util.*;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.*;
 import org.apache.kafka.clients.consumer.*;
 
 public class Checks {
@@ -28,6 +28,8 @@ public class Checks {
         for (int i = 0; i < pairs.length; i += 2) config.put((String) pairs[i], pairs[i + 1]);
         return config;
     }
+    /** The broker applies a change shortly after the controller has confirmed it. */
+    static void until(Callable<Boolean> condition) throws Exception { while (!condition.call()) Thread.sleep(20); }
     static <V> List<ConsumerRecord<String, V>> read(Consumer<String, V> consumer, int count) {
         List<ConsumerRecord<String, V>> records = new ArrayList<>();
         while (records.size() < count) consumer.poll(Duration.ofMillis(100)).forEach(records::add);

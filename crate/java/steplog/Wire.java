@@ -43,7 +43,7 @@ public final class Wire {
     static Map<TopicPartition, OffsetAndMetadata> offsets(Object pairs) {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         return byPartition(pairs, offsets, it ->
-            new OffsetAndMetadata((Long) at(it, 0), epoch(it), (String) at(it, 2)));
+            (Long) at(it, 0) < 0 ? null : new OffsetAndMetadata((Long) at(it, 0), epoch(it), (String) at(it, 2)));
     }
     static RecordHeaders headers(Object pairs) {
         RecordHeaders headers = new RecordHeaders();

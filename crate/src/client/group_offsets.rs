@@ -73,20 +73,25 @@ pub(super) fn fetch_request(
 
 /// The partitions that have a committed offset, or the first error.
 pub(super) fn fetch_result(done: &Completion) -> Result<Offsets, ErrorCode> {
+    fetched_entries(done)?.into_iter().filter(|entry| !matches!(entry, Ok((_, found)) if found.offset < 0)).collect()
+}
+
+type FetchedEntry = Result<(TopicPartition, OffsetAndMetadata), ErrorCode>;
+
+/// The offset is −1 for a partition that has none.
+pub(super) fn fetched_entries(done: &Completion) -> Result<Vec<FetchedEntry>, ErrorCode> {
     let response: OffsetFetchResponse = done.response()?;
     let group = response.groups.first().ok_or(ErrorCode::UNKNOWN_SERVER_ERROR)?;
     check(group.error_code)?;
-    let mut offsets = Offsets::new();
+    let mut entries = Vec::new();
     for topic in &group.topics {
         for entry in &topic.partitions {
-            check(entry.error_code)?;
-            if entry.committed_offset >= 0 {
-                let partition = TopicPartition { topic: topic.name.clone(), partition: entry.partition_index };
-                let leader_epoch = Some(entry.committed_leader_epoch).filter(|epoch| *epoch >= 0);
-                let metadata = entry.metadata.clone().unwrap_or_default();
-                offsets.insert(partition, OffsetAndMetadata { offset: entry.committed_offset, leader_epoch, metadata });
-            }
+            let partition = TopicPartition { topic: topic.name.clone(), partition: entry.partition_index };
+            let leader_epoch = Some(entry.committed_leader_epoch).filter(|epoch| *epoch >= 0);
+            let metadata = entry.metadata.clone().unwrap_or_default();
+            let found = OffsetAndMetadata { offset: entry.committed_offset, leader_epoch, metadata };
+            entries.push(check(entry.error_code).map(|()| (partition, found)));
         }
     }
-    Ok(offsets)
+    Ok(entries)
 }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     CallId, ClusterNode, Command, ConfigEntry, ConfigResource, Duration, Exception, FetchedBatch, GroupMetadata,
-    PartitionState, Reply, TopicPartition,
+    NewTopic, PartitionState, Reply, TopicPartition,
 };
 use crate::wire::Uuid;
 
@@ -114,6 +114,41 @@ pub enum ExtendedAdminCommand {
         group: String,
         offsets: Vec<(TopicPartition, OffsetAndMetadata)>,
     },
+    /// Reply: `CreatedTopic`.
+    #[non_exhaustive]
+    CreateTopic {
+        topic: NewTopic,
+        validate_only: bool,
+    },
+    /// `assignments` has the replicas of each new partition.
+    #[non_exhaustive]
+    CreatePartitions {
+        topic: String,
+        total: i32,
+        assignments: Option<Vec<Vec<i32>>>,
+        validate_only: bool,
+    },
+    /// `operations` has the code of `AlterConfigOp.OpType` for each change.
+    #[non_exhaustive]
+    AlterConfigs {
+        resource: ConfigResource,
+        changes: Vec<(String, Option<String>)>,
+        operations: Vec<i8>,
+        validate_only: bool,
+    },
+    /// Of all partitions, with `None`. Reply: `Offsets`, with −1 for a partition that has none.
+    #[non_exhaustive]
+    FetchGroupOffsets {
+        group: String,
+        partitions: Option<Vec<TopicPartition>>,
+        require_stable: bool,
+    },
+    /// Reply: `PartitionErrors`.
+    #[non_exhaustive]
+    CommitGroupOffsets {
+        group: String,
+        offsets: Vec<(TopicPartition, OffsetAndMetadata)>,
+    },
 }
 
 impl ExtendedAdminCommand {
@@ -126,8 +161,15 @@ impl ExtendedAdminCommand {
             ExtendedAdminCommand::ListOffset { .. } => "listOffsets",
             ExtendedAdminCommand::ListGroups => "listGroups",
             ExtendedAdminCommand::DeleteGroup { .. } => "deleteConsumerGroups",
-            ExtendedAdminCommand::ListGroupOffsets { .. } => "listConsumerGroupOffsets",
-            ExtendedAdminCommand::AlterGroupOffsets { .. } => "alterConsumerGroupOffsets",
+            ExtendedAdminCommand::ListGroupOffsets { .. } | ExtendedAdminCommand::FetchGroupOffsets { .. } => {
+                "listConsumerGroupOffsets"
+            }
+            ExtendedAdminCommand::AlterGroupOffsets { .. } | ExtendedAdminCommand::CommitGroupOffsets { .. } => {
+                "alterConsumerGroupOffsets"
+            }
+            ExtendedAdminCommand::CreateTopic { .. } => "createTopics",
+            ExtendedAdminCommand::CreatePartitions { .. } => "createPartitions",
+            ExtendedAdminCommand::AlterConfigs { .. } => "incrementalAlterConfigs",
         }
     }
 }
@@ -155,6 +197,16 @@ pub enum ExtendedReply {
     },
     Configs(Vec<DescribedConfig>),
     Groups(Vec<GroupListing>),
+    /// `failure` is why the broker has not described the topic that it created.
+    #[non_exhaustive]
+    CreatedTopic {
+        id: Uuid,
+        partitions: i32,
+        replication_factor: i16,
+        configs: Vec<DescribedConfig>,
+        failure: Option<Exception>,
+    },
+    PartitionErrors(Vec<(TopicPartition, Exception)>),
 }
 
 impl From<ExtendedReply> for Reply {

@@ -59,6 +59,11 @@ pub struct GroupDescription {
     /// For a share group: each partition that has a start offset, with that offset and its lag.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) share_offsets: Vec<(TopicPartition, i64, i64)>,
+    /// A classic group that only stores offsets.
+    #[serde(skip)]
+    pub(crate) is_simple: bool,
+    #[serde(skip)]
+    pub(crate) target_assignment_epoch: Option<i32>,
 }
 
 impl GroupDescription {
@@ -85,6 +90,19 @@ pub struct MemberDescription {
     pub group_instance_id: Option<String>,
     pub client_id: String,
     pub assignment: Vec<TopicPartition>,
+    #[serde(skip)]
+    pub(crate) details: MemberDetails,
+}
+
+/// What only Java programs read of a member. One of a classic group has only a host.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub(crate) struct MemberDetails {
+    pub host: String,
+    pub rack: Option<String>,
+    pub target_assignment: Option<Vec<TopicPartition>>,
+    pub epoch: Option<i32>,
+    /// Whether it uses the consumer protocol.
+    pub is_upgraded: Option<bool>,
 }
 
 /// Kafka's TransactionDescription.

@@ -5,7 +5,7 @@ use super::outgoing::{Outgoing, Route};
 use crate::client::coordinator::Coordinator;
 use crate::client::network::{Completion, Network, Request, Sent, UnsupportedVersion};
 use crate::client::outbox::Outbox;
-use crate::node::{AdminCommand, At, CallId, Duration, EventId, Exception, Instant};
+use crate::node::{AdminCommand, At, CallId, Duration, EventId, Exception, ExtendedAdminCommand, Instant};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum State {
@@ -64,8 +64,14 @@ pub(super) struct Call {
 
 impl Call {
     pub fn new(id: CallId, command: Option<AdminCommand>, timeout: Duration, backoff: Duration, at: At) -> Call {
-        let is_script_command = command.as_ref().is_some_and(|command| !matches!(command, AdminCommand::Extended(_)));
-        let policy = if is_script_command { Policy::COMMAND } else { Policy::TOOL };
+        use ExtendedAdminCommand::{AlterConfigs, CreatePartitions, CreateTopic};
+        let policy = match command {
+            Some(AdminCommand::Extended(CreateTopic { .. } | CreatePartitions { .. } | AlterConfigs { .. })) => {
+                Policy::COMMAND
+            }
+            Some(AdminCommand::Extended(_)) | None => Policy::TOOL,
+            Some(_) => Policy::COMMAND,
+        };
         Call {
             id,
             policy,

@@ -19,9 +19,9 @@ use crate::node::{
 };
 use crate::wire::messages::configs::{DescribeConfigsResponse, IncrementalAlterConfigsResponse};
 use crate::wire::messages::create_partitions::{
-    CreatePartitionsRequest, CreatePartitionsResponse, CreatePartitionsTopic,
+    CreatePartitionsAssignment, CreatePartitionsRequest, CreatePartitionsResponse, CreatePartitionsTopic,
 };
-use crate::wire::messages::create_topics::CreateTopicsResponse;
+use crate::wire::messages::create_topics::{CreatableTopicResult, CreateTopicsRequest, CreateTopicsResponse};
 use crate::wire::messages::delete_records::DeleteRecordsResponse;
 use crate::wire::messages::delete_topics::{DeleteTopicsRequest, DeleteTopicsResponse};
 use crate::wire::messages::describe_cluster::{DescribeClusterRequest, DescribeClusterResponse};
@@ -49,14 +49,16 @@ const FETCH_BYTES_MAX: i32 = 1_048_576;
 
 pub(super) fn run(command: AdminCommand, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     match command {
-        AdminCommand::CreateTopics { topics } => create_topics(topics, attempt),
+        AdminCommand::CreateTopics { topics } => create_topics(topics, false, attempt).map(|_| Reply::Done),
         AdminCommand::DeleteTopics { topics } => delete_topics(topics, attempt),
-        AdminCommand::CreatePartitions { topic, total } => create_partitions(topic, total, attempt),
+        AdminCommand::CreatePartitions { topic, total } => create_partitions(topic, total, None, false, attempt),
         AdminCommand::DescribeCluster => describe_cluster(attempt),
         AdminCommand::DescribeConfigs { resource } => {
             Ok(Reply::Configs(describe_configs(resource, attempt)?.into_iter().map(|config| config.entry).collect()))
         }
-        AdminCommand::AlterConfigs { resource, changes } => alter_configs(resource, changes, attempt),
+        AdminCommand::AlterConfigs { resource, changes } => {
+            alter_configs(resource, changes, Vec::new(), false, attempt)
+        }
         AdminCommand::ElectLeaders { partition, unclean } => elect_leader(partition, unclean, attempt),
         AdminCommand::DeleteRecords { partition, offset } => delete_records(partition, offset, attempt),
         AdminCommand::Reassign { partition, replicas } => reassign(partition, replicas, attempt),
@@ -115,10 +117,16 @@ fn controller_reply(results: impl IntoIterator<Item = (i16, Option<String>)>) ->
     Ok(Reply::Done)
 }
 
-fn create_topics(topics: Vec<NewTopic>, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
-    let build = move |_, timeout_ms| requests::create_topics(&topics, timeout_ms);
+pub(super) fn create_topics(
+    topics: Vec<NewTopic>,
+    validate_only: bool,
+    attempt: &mut Attempt<'_>,
+) -> Attempted<Vec<CreatableTopicResult>> {
+    let build =
+        move |_, timeout_ms| CreateTopicsRequest { validate_only, ..requests::create_topics(&topics, timeout_ms) };
     let response: CreateTopicsResponse = send(attempt, Route::AnyBroker, build)?;
-    controller_reply(response.topics.into_iter().map(|topic| (topic.error_code, topic.error_message)))
+    controller_reply(response.topics.iter().map(|topic| (topic.error_code, topic.error_message.clone())))?;
+    Ok(response.topics)
 }
 
 fn delete_topics(names: Vec<String>, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
@@ -130,10 +138,22 @@ fn delete_topics(names: Vec<String>, attempt: &mut Attempt<'_>) -> Attempted<Rep
     controller_reply(response.responses.into_iter().map(|topic| (topic.error_code, topic.error_message)))
 }
 
-fn create_partitions(name: String, count: i32, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
-    let topic = CreatePartitionsTopic { name, count, ..Default::default() };
-    let build =
-        move |_, timeout_ms| CreatePartitionsRequest { topics: vec![topic.clone()], timeout_ms, ..Default::default() };
+pub(super) fn create_partitions(
+    name: String,
+    count: i32,
+    assignments: Option<Vec<Vec<i32>>>,
+    validate_only: bool,
+    attempt: &mut Attempt<'_>,
+) -> Attempted<Reply> {
+    let assignment = |broker_ids| CreatePartitionsAssignment { broker_ids, ..Default::default() };
+    let assignments = assignments.map(|all| all.into_iter().map(assignment).collect());
+    let topic = CreatePartitionsTopic { name, count, assignments, ..Default::default() };
+    let build = move |_, timeout_ms| CreatePartitionsRequest {
+        topics: vec![topic.clone()],
+        timeout_ms,
+        validate_only,
+        ..Default::default()
+    };
     let response: CreatePartitionsResponse = send(attempt, Route::AnyBroker, build)?;
     controller_reply(response.results.into_iter().map(|topic| (topic.error_code, topic.error_message)))
 }
@@ -172,15 +192,22 @@ pub(super) fn describe_configs(resource: ConfigResource, attempt: &mut Attempt<'
     Ok(entries.collect())
 }
 
-fn alter_configs(
+/// Without `operations`, a change sets its value or deletes its key.
+pub(super) fn alter_configs(
     resource: ConfigResource,
     changes: Vec<(String, Option<String>)>,
+    operations: Vec<i8>,
+    validate_only: bool,
     attempt: &mut Attempt<'_>,
 ) -> Attempted<Reply> {
     let (route, resource_type, name) = locate(resource);
     let response: IncrementalAlterConfigsResponse = send(attempt, route, move |_, _| {
         let changes: Vec<_> = changes.iter().map(|(key, value)| (key.as_str(), value.as_deref())).collect();
-        requests::alter_configs(resource_type, &name, &changes, None)
+        let mut request = requests::alter_configs(resource_type, &name, &changes, None);
+        let configs = request.resources.iter_mut().flat_map(|resource| &mut resource.configs);
+        configs.zip(&operations).for_each(|(config, operation)| config.config_operation = *operation);
+        request.validate_only = validate_only;
+        request
     })?;
     controller_reply(response.responses.into_iter().map(|resource| (resource.error_code, resource.error_message)))
 }

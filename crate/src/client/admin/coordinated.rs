@@ -1,6 +1,6 @@
 //! The admin commands that go to a group or transaction coordinator.
 
-use super::attempt::{Attempt, Attempted, Failure, retry_if_possible};
+use super::attempt::{Attempt, Attempted, Failure, result, retry_if_possible};
 use super::outgoing::Route;
 use super::share;
 use crate::client::coordinator::CoordinatorKey;
@@ -8,8 +8,8 @@ use crate::client::exceptions::{check, exception_with};
 use crate::client::network::Completion;
 use crate::client::{decode_assignment, group_offsets, topics};
 use crate::node::{
-    GroupDescription, GroupMetadata, MemberDescription, OffsetAndMetadata, Reply, TopicPartition,
-    TransactionDescription,
+    ExtendedReply, GroupDescription, GroupMetadata, MemberDescription, MemberDetails, OffsetAndMetadata, Reply,
+    TopicPartition, TransactionDescription,
 };
 use crate::wire::ErrorCode;
 use crate::wire::messages::consumer_group_describe::{
@@ -17,6 +17,7 @@ use crate::wire::messages::consumer_group_describe::{
 };
 use crate::wire::messages::describe_groups::{DescribeGroupsRequest, DescribeGroupsResponse};
 use crate::wire::messages::describe_transactions::{DescribeTransactionsRequest, DescribeTransactionsResponse};
+use crate::wire::messages::offset_commit::OffsetCommitResponse;
 
 /// As in Kafka, ConsumerGroupDescribe is tried first: the caller does not know the group's protocol.
 pub(super) fn describe_group(group: &str, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
@@ -42,14 +43,54 @@ pub(super) fn list_offsets(
     group_offsets::fetch_result(done).map_err(|error| failure(error, not_found(error, group)))
 }
 
+/// As Kafka's admin client, it omits a partition with an error, such as one whose offset is in an open transaction.
+pub(super) fn fetch_offsets(
+    group: &str,
+    partitions: Option<&[TopicPartition]>,
+    require_stable: bool,
+    attempt: &mut Attempt<'_>,
+) -> Attempted<ExtendedReply> {
+    let done = attempt.send_to(group_route(group), group_offsets::fetch_request(group, partitions, require_stable))?;
+    let entries = group_offsets::fetched_entries(done).map_err(|error| failure(error, not_found(error, group)))?;
+    Ok(ExtendedReply::Offsets(entries.into_iter().flatten().collect()))
+}
+
+fn commit<'a>(
+    group: &str,
+    offsets: &[(TopicPartition, OffsetAndMetadata)],
+    attempt: &mut Attempt<'a>,
+) -> Attempted<&'a Completion> {
+    let request =
+        group_offsets::commit_request(GroupMetadata::new(group.to_owned()), &offsets.iter().cloned().collect());
+    attempt.send_to(group_route(group), request)
+}
+
+/// Unlike [`alter_offsets`], it has a result for each partition.
+pub(super) fn commit_offsets(
+    group: &str,
+    offsets: &[(TopicPartition, OffsetAndMetadata)],
+    attempt: &mut Attempt<'_>,
+) -> Attempted<ExtendedReply> {
+    let response: OffsetCommitResponse =
+        commit(group, offsets, attempt)?.response().map_err(|error| failure(error, None))?;
+    let mut errors = Vec::new();
+    for topic in &response.topics {
+        for entry in &topic.partitions {
+            retry_if_possible(entry.error_code).map_err(|_| Failure::Resend(ErrorCode(entry.error_code)))?;
+            if let Err(error) = result(entry.error_code, None) {
+                errors.push((TopicPartition { topic: topic.name.clone(), partition: entry.partition_index }, error));
+            }
+        }
+    }
+    Ok(ExtendedReply::PartitionErrors(errors))
+}
+
 pub(super) fn alter_offsets(
     group: &str,
     offsets: &[(TopicPartition, OffsetAndMetadata)],
     attempt: &mut Attempt<'_>,
 ) -> Attempted<Reply> {
-    let request =
-        group_offsets::commit_request(GroupMetadata::new(group.to_owned()), &offsets.iter().cloned().collect());
-    let done = attempt.send_to(group_route(group), request)?;
+    let done = commit(group, offsets, attempt)?;
     group_offsets::commit_result(done).map(|()| Reply::Done).map_err(|error| {
         let partitions = topics::display_all(offsets.iter().map(|(partition, _)| partition));
         failure(error, Some(format!("Failed altering group offsets for the following partitions: {partitions}")))
@@ -99,6 +140,13 @@ fn consumer_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
         group_instance_id: member.instance_id,
         client_id: member.client_id,
         assignment: assigned_partitions(member.assignment),
+        details: MemberDetails {
+            host: member.client_host,
+            rack: member.rack_id,
+            target_assignment: Some(assigned_partitions(member.target_assignment)),
+            epoch: Some(member.member_epoch),
+            is_upgraded: (member.member_type >= 0).then_some(member.member_type == 1),
+        },
     });
     Ok(GroupDescription {
         coordinator: done.node,
@@ -107,7 +155,8 @@ fn consumer_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
         assignor: group.assignor_name,
         group_epoch: Some(group.group_epoch),
         members: members.collect(),
-        share_offsets: Vec::new(),
+        target_assignment_epoch: Some(group.assignment_epoch),
+        ..Default::default()
     })
 }
 
@@ -120,6 +169,7 @@ fn classic_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
         client_id: member.client_id,
         // Groups of other protocol types, such as Kafka Connect's, assign no partitions.
         assignment: decode_assignment(&member.member_assignment).unwrap_or_default(),
+        details: MemberDetails { host: member.client_host, ..Default::default() },
     });
     Ok(GroupDescription {
         coordinator: done.node,
@@ -128,7 +178,8 @@ fn classic_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
         assignor: group.protocol_data,
         group_epoch: None,
         members: members.collect(),
-        share_offsets: Vec::new(),
+        is_simple: group.protocol_type.is_empty(),
+        ..Default::default()
     })
 }
 

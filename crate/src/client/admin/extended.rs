@@ -1,15 +1,16 @@
 //! Each [`ExtendedAdminCommand`] as a function of its responses.
 
-use super::attempt::{Attempt, Attempted, Failure, check};
+use super::attempt::{Attempt, Attempted, Failure, check, result};
 use super::commands::{
-    READ_COMMITTED, READ_UNCOMMITTED, describe_configs, describe_whole_topic, list_offset, partition_state,
+    READ_COMMITTED, READ_UNCOMMITTED, alter_configs, create_partitions, create_topics, describe_configs,
+    describe_whole_topic, list_offset, partition_state,
 };
 use super::coordinated;
 use crate::client::metadata::describe_response;
 use crate::client::topics;
 use crate::node::{
-    ClusterMetadata, ExtendedAdminCommand, ExtendedReply, GroupListing, PartitionInfo, Reply, TopicDescription,
-    TopicPartition,
+    ClusterMetadata, ConfigEntry, DescribedConfig, ExtendedAdminCommand, ExtendedReply, GroupListing, NewTopic,
+    PartitionInfo, Reply, TopicDescription, TopicPartition,
 };
 use crate::ordered::BTreeSet;
 use crate::wire::messages::delete_groups::{DeleteGroupsRequest, DeleteGroupsResponse};
@@ -37,8 +38,38 @@ pub(super) fn run(command: ExtendedAdminCommand, attempt: &mut Attempt<'_>) -> A
         ExtendedAdminCommand::AlterGroupOffsets { group, offsets } => {
             return coordinated::alter_offsets(&group, &offsets, attempt);
         }
+        ExtendedAdminCommand::FetchGroupOffsets { group, partitions, require_stable } => {
+            coordinated::fetch_offsets(&group, partitions.as_deref(), require_stable, attempt)?
+        }
+        ExtendedAdminCommand::CommitGroupOffsets { group, offsets } => {
+            coordinated::commit_offsets(&group, &offsets, attempt)?
+        }
+        ExtendedAdminCommand::CreateTopic { topic, validate_only } => create_topic(topic, validate_only, attempt)?,
+        ExtendedAdminCommand::CreatePartitions { topic, total, assignments, validate_only } => {
+            return create_partitions(topic, total, assignments, validate_only, attempt);
+        }
+        ExtendedAdminCommand::AlterConfigs { resource, changes, operations, validate_only } => {
+            return alter_configs(resource, changes, operations, validate_only, attempt);
+        }
     };
     Ok(reply.into())
+}
+
+fn create_topic(topic: NewTopic, validate_only: bool, attempt: &mut Attempt<'_>) -> Attempted<ExtendedReply> {
+    let created = create_topics(vec![topic], validate_only, attempt)?.pop().ok_or(Failure::Retry)?;
+    let configs = created.configs.unwrap_or_default().into_iter().map(|config| DescribedConfig {
+        entry: ConfigEntry { name: config.name, value: config.value, is_sensitive: config.is_sensitive },
+        source: config.config_source,
+        config_type: 0,
+        is_read_only: config.read_only,
+    });
+    Ok(ExtendedReply::CreatedTopic {
+        id: created.topic_id,
+        partitions: created.num_partitions,
+        replication_factor: created.replication_factor,
+        configs: configs.collect(),
+        failure: result(created.topic_config_error_code, None).err(),
+    })
 }
 
 fn check_topic_exists(partition: &TopicPartition, attempt: &mut Attempt<'_>) -> Attempted<()> {

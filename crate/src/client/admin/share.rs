@@ -57,6 +57,7 @@ pub(super) fn description(id: &str, attempt: &mut Attempt<'_>) -> Attempted<Grou
         group_instance_id: None,
         client_id: member.client_id,
         assignment: assigned_partitions(member.assignment),
+        ..Default::default()
     });
     Ok(GroupDescription {
         coordinator: coordinator.id,
@@ -66,5 +67,6 @@ pub(super) fn description(id: &str, attempt: &mut Attempt<'_>) -> Attempted<Grou
         group_epoch: Some(group.group_epoch),
         members: members.collect(),
         share_offsets: offsets.map(|offset| (offset.partition, offset.start_offset, offset.lag)).collect(),
+        ..Default::default()
     })
 }

@@ -43,6 +43,7 @@ macro_rules! from_data {
 
 from_data! {
     bool: Data::Bool(value) => value;
+    i8: Data::Int(value) => value.try_into().ok()?;
     i16: Data::Int(value) => value.try_into().ok()?;
     i32: Data::Int(value) => value;
     i64: Data::Long(value) => value;

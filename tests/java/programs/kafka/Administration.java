@@ -10,9 +10,6 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 
 public class Administration extends Checks {
-    /** The broker applies a change shortly after the controller has confirmed it. */
-    static void until(Callable<Boolean> condition) throws Exception { while (!condition.call()) Thread.sleep(20); }
-
     public static void main(String[] args) throws Exception {
         String topic = "administration";
         TopicPartition partition = new TopicPartition(topic, 0);

@@ -20,26 +20,78 @@ public interface Admin extends AutoCloseable {
         return deleteTopics(topics, new DeleteTopicsOptions());
     }
     DeleteTopicsResult deleteTopics(Collection<String> topics, DeleteTopicsOptions options);
+    default DeleteTopicsResult deleteTopics(TopicCollection topics) { return deleteTopics(topics.names); }
+    default DeleteTopicsResult deleteTopics(TopicCollection topics, DeleteTopicsOptions options) {
+        return deleteTopics(topics.names, options);
+    }
     default ListTopicsResult listTopics() { return listTopics(new ListTopicsOptions()); }
     ListTopicsResult listTopics(ListTopicsOptions options);
-    DescribeTopicsResult describeTopics(Collection<String> topics);
+    default DescribeTopicsResult describeTopics(Collection<String> topics) {
+        return describeTopics(topics, new DescribeTopicsOptions());
+    }
+    DescribeTopicsResult describeTopics(Collection<String> topics, DescribeTopicsOptions options);
+    default DescribeTopicsResult describeTopics(TopicCollection topics) { return describeTopics(topics.names); }
+    default DescribeTopicsResult describeTopics(TopicCollection topics, DescribeTopicsOptions options) {
+        return describeTopics(topics.names, options);
+    }
     default DescribeClusterResult describeCluster() { return describeCluster(new DescribeClusterOptions()); }
     DescribeClusterResult describeCluster(DescribeClusterOptions options);
-    CreatePartitionsResult createPartitions(Map<String, NewPartitions> totals);
-    DescribeConfigsResult describeConfigs(Collection<ConfigResource> resources);
-    AlterConfigsResult incrementalAlterConfigs(Map<ConfigResource, Collection<AlterConfigOp>> changes);
-    ListOffsetsResult listOffsets(Map<TopicPartition, OffsetSpec> wanted);
-    DeleteRecordsResult deleteRecords(Map<TopicPartition, RecordsToDelete> wanted);
-    ListGroupsResult listGroups();
-    ListConsumerGroupsResult listConsumerGroups();
-    DescribeConsumerGroupsResult describeConsumerGroups(Collection<String> groups);
-    DeleteConsumerGroupsResult deleteConsumerGroups(Collection<String> groups);
-    default ListConsumerGroupOffsetsResult listConsumerGroupOffsets(String group) {
-        return listConsumerGroupOffsets(Map.of(group, new ListConsumerGroupOffsetsSpec()));
+    default CreatePartitionsResult createPartitions(Map<String, NewPartitions> totals) {
+        return createPartitions(totals, new CreatePartitionsOptions());
     }
-    ListConsumerGroupOffsetsResult listConsumerGroupOffsets(Map<String, ListConsumerGroupOffsetsSpec> groups);
-    AlterConsumerGroupOffsetsResult alterConsumerGroupOffsets(String group,
-        Map<TopicPartition, OffsetAndMetadata> offsets);
+    CreatePartitionsResult createPartitions(Map<String, NewPartitions> totals, CreatePartitionsOptions options);
+    default DescribeConfigsResult describeConfigs(Collection<ConfigResource> resources) {
+        return describeConfigs(resources, new DescribeConfigsOptions());
+    }
+    DescribeConfigsResult describeConfigs(Collection<ConfigResource> resources, DescribeConfigsOptions options);
+    default AlterConfigsResult incrementalAlterConfigs(Map<ConfigResource, Collection<AlterConfigOp>> changes) {
+        return incrementalAlterConfigs(changes, new AlterConfigsOptions());
+    }
+    AlterConfigsResult incrementalAlterConfigs(
+        Map<ConfigResource, Collection<AlterConfigOp>> changes, AlterConfigsOptions options);
+    default ListOffsetsResult listOffsets(Map<TopicPartition, OffsetSpec> wanted) {
+        return listOffsets(wanted, new ListOffsetsOptions());
+    }
+    ListOffsetsResult listOffsets(Map<TopicPartition, OffsetSpec> wanted, ListOffsetsOptions options);
+    default DeleteRecordsResult deleteRecords(Map<TopicPartition, RecordsToDelete> wanted) {
+        return deleteRecords(wanted, new DeleteRecordsOptions());
+    }
+    DeleteRecordsResult deleteRecords(Map<TopicPartition, RecordsToDelete> wanted, DeleteRecordsOptions options);
+    default ListGroupsResult listGroups() {
+        return listGroups(new ListGroupsOptions());
+    }
+    ListGroupsResult listGroups(ListGroupsOptions options);
+    default ListConsumerGroupsResult listConsumerGroups() {
+        return listConsumerGroups(new ListConsumerGroupsOptions());
+    }
+    ListConsumerGroupsResult listConsumerGroups(ListConsumerGroupsOptions options);
+    default DescribeConsumerGroupsResult describeConsumerGroups(Collection<String> groups) {
+        return describeConsumerGroups(groups, new DescribeConsumerGroupsOptions());
+    }
+    DescribeConsumerGroupsResult describeConsumerGroups(
+        Collection<String> groups, DescribeConsumerGroupsOptions options);
+    default DeleteConsumerGroupsResult deleteConsumerGroups(Collection<String> groups) {
+        return deleteConsumerGroups(groups, new DeleteConsumerGroupsOptions());
+    }
+    DeleteConsumerGroupsResult deleteConsumerGroups(Collection<String> groups, DeleteConsumerGroupsOptions options);
+    default ListConsumerGroupOffsetsResult listConsumerGroupOffsets(String group) {
+        return listConsumerGroupOffsets(group, new ListConsumerGroupOffsetsOptions());
+    }
+    default ListConsumerGroupOffsetsResult listConsumerGroupOffsets(
+        String group, ListConsumerGroupOffsetsOptions options) {
+        return listConsumerGroupOffsets(Map.of(group, new ListConsumerGroupOffsetsSpec()), options);
+    }
+    default ListConsumerGroupOffsetsResult listConsumerGroupOffsets(Map<String, ListConsumerGroupOffsetsSpec> groups) {
+        return listConsumerGroupOffsets(groups, new ListConsumerGroupOffsetsOptions());
+    }
+    ListConsumerGroupOffsetsResult listConsumerGroupOffsets(
+        Map<String, ListConsumerGroupOffsetsSpec> groups, ListConsumerGroupOffsetsOptions options);
+    default AlterConsumerGroupOffsetsResult alterConsumerGroupOffsets(
+        String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
+        return alterConsumerGroupOffsets(group, offsets, new AlterConsumerGroupOffsetsOptions());
+    }
+    AlterConsumerGroupOffsetsResult alterConsumerGroupOffsets(
+        String group, Map<TopicPartition, OffsetAndMetadata> offsets, AlterConsumerGroupOffsetsOptions options);
     default void close() { close(Duration.ofMillis(Long.MAX_VALUE)); }
     void close(Duration timeout);
     @Removed("close(Duration.ofMillis($2.toMillis($1)))")

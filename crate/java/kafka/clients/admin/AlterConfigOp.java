@@ -3,7 +3,7 @@ package org.apache.kafka.clients.admin;
 import steplog.*;
 
 public class AlterConfigOp extends Described {
-    public enum OpType { SET, DELETE }
+    public enum OpType { SET, DELETE, APPEND, SUBTRACT }
 
     private final ConfigEntry entry;
     private final OpType type;

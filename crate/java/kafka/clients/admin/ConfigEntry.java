@@ -39,6 +39,7 @@ public class ConfigEntry extends Described {
     public String value() { return value; }
     public ConfigSource source() { return source; }
     public ConfigType type() { return type; }
+    public String documentation() { return documentation; }
     public boolean isDefault() { return source == ConfigSource.DEFAULT_CONFIG; }
     public boolean isSensitive() { return isSensitive; }
     public boolean isReadOnly() { return isReadOnly; }

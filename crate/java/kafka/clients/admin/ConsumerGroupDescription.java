@@ -2,6 +2,7 @@ package org.apache.kafka.clients.admin;
 
 import java.util.*;
 import org.apache.kafka.common.*;
+import org.apache.kafka.common.acl.AclOperation;
 import steplog.*;
 
 public class ConsumerGroupDescription extends Described {
@@ -20,5 +21,15 @@ public class ConsumerGroupDescription extends Described {
     public String partitionAssignor() { return (String) fields[3]; }
     public Optional<Integer> groupEpoch() { return Optional.ofNullable((Integer) fields[4]); }
     public Collection<MemberDescription> members() { return Wire.read(fields[5], it -> new MemberDescription(it)); }
-    public String toString() { Vm.unsupported("ConsumerGroupDescription.toString"); return null; }
+    public ConsumerGroupState state() { return ConsumerGroupState.parse((String) fields[2]); }
+    public boolean isSimpleConsumerGroup() { return (Boolean) fields[6]; }
+    public Optional<Integer> targetAssignmentEpoch() { return Optional.ofNullable((Integer) fields[7]); }
+    /** Null, as in Kafka unless they are requested. */
+    public Set<AclOperation> authorizedOperations() { return null; }
+    public String toString() {
+        return "(groupId=" + id + ", isSimpleConsumerGroup=" + fields[6] + ", members="
+            + TopicPartitionInfo.join(members(), ",") + ", partitionAssignor=" + fields[3] + ", type=" + type()
+            + ", groupState=" + groupState() + ", coordinator=" + coordinator + ", authorizedOperations=null"
+            + ", groupEpoch=" + fields[4] + ", targetAssignmentEpoch=" + fields[7] + ")";
+    }
 }

@@ -15,4 +15,5 @@ public class ConsumerGroupListing extends Described {
         return "(groupId='" + groupId() + "', isSimpleConsumerGroup=" + isSimpleConsumerGroup() + ", groupState="
             + groupState() + ", type=" + type() + ")";
     }
+    public Optional<ConsumerGroupState> state() { return groupState().map(it -> ConsumerGroupState.parse("" + it)); }
 }

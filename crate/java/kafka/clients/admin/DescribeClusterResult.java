@@ -2,6 +2,7 @@ package org.apache.kafka.clients.admin;
 
 import java.util.*;
 import org.apache.kafka.common.*;
+import org.apache.kafka.common.acl.AclOperation;
 
 public class DescribeClusterResult {
     private final KafkaFuture<Collection<Node>> nodes;
@@ -14,4 +15,6 @@ public class DescribeClusterResult {
     public KafkaFuture<Collection<Node>> nodes() { return nodes; }
     public KafkaFuture<Node> controller() { return controller; }
     public KafkaFuture<String> clusterId() { return id; }
+    /** Null, as in Kafka unless they are requested. */
+    public KafkaFuture<Set<AclOperation>> authorizedOperations() { return KafkaAdminClient.map(id, it -> null); }
 }

@@ -37,7 +37,7 @@ public class KafkaAdminClient extends AdminClient {
             future.settle(null, new IllegalStateException("Cannot accept new calls when AdminClient is closing."));
             return future;
         }
-        Integer timeoutMs = options == null ? null : options.timeoutMs();
+        Integer timeoutMs = options.timeoutMs();
         Duration timeout = timeoutMs == null ? null : Duration.ofMillis(Math.max(0, timeoutMs));
         Call call = channel.start(timeout, "admin." + command, arguments);
         pending.add(future);
@@ -49,13 +49,13 @@ public class KafkaAdminClient extends AdminClient {
         return future;
     }
     /** Unlike thenApply, it gives a future whose listeners see the exception itself. */
-    private static <T> KafkaFuture<T> map(KafkaFuture<Object> source, Function<Object, T> convert) {
+    static <S, T> KafkaFuture<T> map(KafkaFuture<S> source, Function<S, T> convert) {
         KafkaFuture<T> result = source.thenApply(value -> convert.apply(value));
         result.isDependent = false;
         return result;
     }
     private KafkaFuture<Void> execute(AbstractOptions<?> options, String command, Object... arguments) {
-        return KafkaAdminClient.<Void>map(submit(options, command, arguments), value -> null);
+        return map(submit(options, command, arguments), value -> null);
     }
     /** Starts `next` once `first` has succeeded. */
     private static KafkaFuture<Object> chain(KafkaFuture<Object> first, Function<Object, KafkaFuture<Object>> next) {
@@ -73,10 +73,10 @@ public class KafkaAdminClient extends AdminClient {
     }
 
     public CreateTopicsResult createTopics(Collection<NewTopic> topics, CreateTopicsOptions options) {
-        Map<String, KafkaFuture<Void>> futures = new HashMap<>();
+        Map<String, KafkaFuture<Object>> futures = new HashMap<>();
         for (NewTopic topic : topics) {
             if (!futures.containsKey(topic.name())) {
-                futures.put(topic.name(), execute(options, "createTopic", topic.fields()));
+                futures.put(topic.name(), submit(options, "createTopic", topic.fields(), options.shouldValidateOnly()));
             }
         }
         return new CreateTopicsResult(futures);
@@ -97,9 +97,9 @@ public class KafkaAdminClient extends AdminClient {
     private static TopicListing listing(Object it) {
         return new TopicListing((String) Wire.at(it, 0), Wire.uuid(Wire.at(it, 1)), (Boolean) Wire.at(it, 2));
     }
-    public DescribeTopicsResult describeTopics(Collection<String> topics) {
+    public DescribeTopicsResult describeTopics(Collection<String> topics, DescribeTopicsOptions options) {
         return new DescribeTopicsResult(each(topics, topic ->
-            map(submit(null, "describeTopic", topic), it -> topic(it))));
+            map(submit(options, "describeTopic", topic), it -> topic(it))));
     }
     private static TopicDescription topic(Object metadata) {
         Map<Integer, Node> brokers = Wire.brokers(metadata);
@@ -114,9 +114,12 @@ public class KafkaAdminClient extends AdminClient {
         return new DescribeClusterResult(map(metadata, it -> new HashMap<Integer, Node>(Wire.brokers(it)).values()),
             map(metadata, it -> Wire.brokers(it).get(Wire.at(it, 2))), map(metadata, it -> (String) Wire.at(it, 1)));
     }
-    public CreatePartitionsResult createPartitions(Map<String, NewPartitions> totals) {
-        return new CreatePartitionsResult(
-            each(totals.keySet(), topic -> execute(null, "createPartitions", topic, totals.get(topic).totalCount())));
+    public CreatePartitionsResult createPartitions(Map<String, NewPartitions> totals, CreatePartitionsOptions options) {
+        return new CreatePartitionsResult(each(totals.keySet(), topic -> {
+            NewPartitions wanted = totals.get(topic);
+            Object replicas = wanted.assignments() == null ? null : Wire.each(wanted.assignments(), it -> it.toArray());
+            return execute(options, "createPartitions", topic, wanted.totalCount(), replicas, options.validateOnly());
+        }));
     }
 
     private static Object fields(ConfigResource resource) {
@@ -125,70 +128,80 @@ public class KafkaAdminClient extends AdminClient {
         if (type.equals("BROKER") && !resource.isDefault()) Integer.parseInt(resource.name());
         return Wire.list(type, resource.name());
     }
-    public DescribeConfigsResult describeConfigs(Collection<ConfigResource> resources) {
+    public DescribeConfigsResult describeConfigs(Collection<ConfigResource> resources, DescribeConfigsOptions options) {
         return new DescribeConfigsResult(each(resources, resource -> map(
-            submit(null, "describeConfigs", fields(resource)),
+            submit(options, "describeConfigs", fields(resource)),
             entries -> new Config(Wire.read(entries, it -> new ConfigEntry(it))))));
     }
-    public AlterConfigsResult incrementalAlterConfigs(Map<ConfigResource, Collection<AlterConfigOp>> changes) {
+    public AlterConfigsResult incrementalAlterConfigs(
+        Map<ConfigResource, Collection<AlterConfigOp>> changes, AlterConfigsOptions options) {
         return new AlterConfigsResult(each(changes.keySet(),
-            resource -> execute(null, "alterConfigs", fields(resource),
-                Wire.each(changes.get(resource), op -> op.fields()))));
+            resource -> execute(options, "alterConfigs", fields(resource),
+                Wire.each(changes.get(resource), op -> op.fields()),
+                Wire.each(changes.get(resource), op -> op.opType().ordinal()), options.shouldValidateOnly())));
     }
 
-    private KafkaFuture<Object> listOffset(TopicPartition partition, OffsetSpec spec) {
-        return submit(null, "listOffset", Wire.of(partition), spec.timestamp, false);
+    private KafkaFuture<Object> listOffset(TopicPartition partition, OffsetSpec spec, AbstractOptions<?> options) {
+        boolean committed = options instanceof ListOffsetsOptions it && it.level == IsolationLevel.READ_COMMITTED;
+        return submit(options, "listOffset", Wire.of(partition), spec.timestamp, committed);
     }
     private static ListOffsetsResultInfo offset(Object found) {
         Object it = Wire.at(Wire.at(found, 0), 1);
         return new ListOffsetsResultInfo((Long) Wire.at(it, 0), (Long) Wire.at(it, 2), Wire.epoch(it));
     }
-    public ListOffsetsResult listOffsets(Map<TopicPartition, OffsetSpec> wanted) {
+    public ListOffsetsResult listOffsets(Map<TopicPartition, OffsetSpec> wanted, ListOffsetsOptions options) {
         return new ListOffsetsResult(each(wanted.keySet(), at ->
-            map(listOffset(at, wanted.get(at)), it -> offset(it))));
+            map(listOffset(at, wanted.get(at), options), it -> offset(it))));
     }
-    public DeleteRecordsResult deleteRecords(Map<TopicPartition, RecordsToDelete> wanted) {
+    public DeleteRecordsResult deleteRecords(
+        Map<TopicPartition, RecordsToDelete> wanted, DeleteRecordsOptions options) {
         return new DeleteRecordsResult(each(wanted.keySet(), at -> {
-            KafkaFuture<Object> deleted = submit(null, "deleteRecords", Wire.of(at), wanted.get(at).beforeOffset());
-            KafkaFuture<Object> both = chain(deleted, done -> listOffset(at, OffsetSpec.earliest()));
+            var deleted = submit(options, "deleteRecords", Wire.of(at), wanted.get(at).beforeOffset());
+            KafkaFuture<Object> both = chain(deleted, done -> listOffset(at, OffsetSpec.earliest(), options));
             return map(both, it -> new DeletedRecords(offset(Wire.at(it, 1)).offset()));
         }));
     }
 
-    private static Collection<GroupListing> groups(Object listed) {
+    private static Collection<GroupListing> groups(Object listed, ListGroupsOptions filter) {
         Map<String, GroupListing> groups = new HashMap<>();
-        for (GroupListing group : Wire.read(listed, it -> new GroupListing(it))) groups.put(group.groupId(), group);
+        for (GroupListing group : Wire.read(listed, it -> new GroupListing(it))) {
+            if (filter.selects(group)) groups.put(group.groupId(), group);
+        }
         return new ArrayList<>(groups.values());
     }
-    public ListGroupsResult listGroups() {
-        return new ListGroupsResult(map(submit(null, "listGroups"), it -> groups(it)));
+    public ListGroupsResult listGroups(ListGroupsOptions options) {
+        return new ListGroupsResult(map(submit(options, "listGroups"), it -> groups(it, options)));
     }
-    public ListConsumerGroupsResult listConsumerGroups() {
-        return new ListConsumerGroupsResult(map(submit(null, "listGroups"), listed -> {
+    public ListConsumerGroupsResult listConsumerGroups(ListConsumerGroupsOptions options) {
+        return new ListConsumerGroupsResult(map(submit(options, "listGroups"), listed -> {
             Collection<ConsumerGroupListing> groups = new ArrayList<>();
-            for (GroupListing it : groups(listed)) {
-                if (it.protocol().isEmpty() || it.protocol().equals("consumer")) {
-                    groups.add(new ConsumerGroupListing(it));
-                }
-            }
+            for (GroupListing it : groups(listed, options.filter)) groups.add(new ConsumerGroupListing(it));
             return groups;
         }));
     }
-    public DescribeConsumerGroupsResult describeConsumerGroups(Collection<String> groups) {
+    public DescribeConsumerGroupsResult describeConsumerGroups(
+        Collection<String> groups, DescribeConsumerGroupsOptions options) {
         return new DescribeConsumerGroupsResult(each(groups, group ->
-            map(chain(submit(null, "describeGroup", group), described -> submit(null, "describeCluster")),
+            map(chain(submit(options, "describeGroup", group), described -> submit(options, "describeCluster")),
                 it -> new ConsumerGroupDescription(group, (Object[]) Wire.at(it, 0), Wire.brokers(Wire.at(it, 1))))));
     }
-    public DeleteConsumerGroupsResult deleteConsumerGroups(Collection<String> groups) {
-        return new DeleteConsumerGroupsResult(each(groups, group -> execute(null, "deleteGroup", group)));
+    public DeleteConsumerGroupsResult deleteConsumerGroups(
+        Collection<String> groups, DeleteConsumerGroupsOptions options) {
+        return new DeleteConsumerGroupsResult(each(groups, group -> execute(options, "deleteGroup", group)));
     }
-    public ListConsumerGroupOffsetsResult listConsumerGroupOffsets(Map<String, ListConsumerGroupOffsetsSpec> groups) {
-        return new ListConsumerGroupOffsetsResult(
-            each(groups.keySet(), id -> map(submit(null, "listGroupOffsets", id), it -> Wire.offsets(it))));
+    public ListConsumerGroupOffsetsResult listConsumerGroupOffsets(
+        Map<String, ListConsumerGroupOffsetsSpec> groups, ListConsumerGroupOffsetsOptions options) {
+        return new ListConsumerGroupOffsetsResult(each(groups.keySet(), id -> {
+            Collection<TopicPartition> given = groups.get(id).topicPartitions();
+            Object wanted = given == null ? null : Wire.ofPartitions(given);
+            return map(submit(options, "listGroupOffsets", id, wanted, options.requireStable()),
+                it -> Wire.offsets(it));
+        }));
     }
-    public AlterConsumerGroupOffsetsResult alterConsumerGroupOffsets(String group,
-        Map<TopicPartition, OffsetAndMetadata> offsets) {
-        return new AlterConsumerGroupOffsetsResult(execute(null, "alterGroupOffsets", group, Wire.ofOffsets(offsets)));
+    public AlterConsumerGroupOffsetsResult alterConsumerGroupOffsets(
+        String group, Map<TopicPartition, OffsetAndMetadata> offsets, AlterConsumerGroupOffsetsOptions options) {
+        return new AlterConsumerGroupOffsetsResult(offsets.keySet(),
+            submit(options, "alterGroupOffsets", group, Wire.ofOffsets(offsets)));
     }
 
     public void close(Duration timeout) {

@@ -1,10 +1,8 @@
 package org.apache.kafka.clients.admin;
 
-import java.util.*;
-import org.apache.kafka.common.*;
+import java.util.Collection;
+import org.apache.kafka.common.KafkaFuture;
 
-public class ListGroupsResult {
-    private final KafkaFuture<Collection<GroupListing>> future;
+public class ListGroupsResult extends ListedResult<GroupListing> {
     ListGroupsResult(KafkaFuture<Collection<GroupListing>> future) { this.future = future; }
-    public KafkaFuture<Collection<GroupListing>> all() { return future; }
 }

@@ -1,13 +1,14 @@
 package org.apache.kafka.clients.admin;
 
-import java.util.*;
-import steplog.*;
+import java.util.List;
 
 public class NewPartitions {
     private final int total;
-    private NewPartitions(int total) { this.total = total; }
-    public static NewPartitions increaseTo(int total) { return new NewPartitions(total); }
-    @Unsupported public static native NewPartitions increaseTo(int total, List<List<Integer>> assignments);
+    private final List<List<Integer>> replicas;
+    private NewPartitions(int total, List<List<Integer>> replicas) { this.total = total; this.replicas = replicas; }
+    public static NewPartitions increaseTo(int total) { return increaseTo(total, null); }
+    public static NewPartitions increaseTo(int total, List<List<Integer>> ids) { return new NewPartitions(total, ids); }
     public int totalCount() { return total; }
-    public String toString() { return "(totalCount=" + total + ", newAssignments=null)"; }
+    public List<List<Integer>> assignments() { return replicas; }
+    public String toString() { return "(totalCount=" + total + ", newAssignments=" + replicas + ")"; }
 }

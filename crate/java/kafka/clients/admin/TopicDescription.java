@@ -2,6 +2,7 @@ package org.apache.kafka.clients.admin;
 
 import java.util.*;
 import org.apache.kafka.common.*;
+import org.apache.kafka.common.acl.AclOperation;
 
 public class TopicDescription extends Described {
     private final TopicListing topic;
@@ -18,4 +19,6 @@ public class TopicDescription extends Described {
             + TopicPartitionInfo.join(partitions, ",")
             + ", authorizedOperations=null)";
     }
+    /** Null, as in Kafka unless they are requested. */
+    public Set<AclOperation> authorizedOperations() { return null; }
 }

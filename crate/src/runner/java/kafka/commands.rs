@@ -63,10 +63,7 @@ fn extended(name: &str, args: &mut Arguments, batches: &[FetchedBatch]) -> Optio
 
 fn admin(name: &str, args: &mut Arguments) -> Option<AdminCommand> {
     Some(match name {
-        "createTopic" => AdminCommand::CreateTopics { topics: vec![args.take()?] },
         "deleteTopic" => AdminCommand::DeleteTopics { topics: vec![args.take()?] },
-        "createPartitions" => AdminCommand::CreatePartitions { topic: args.take()?, total: args.take()? },
-        "alterConfigs" => AdminCommand::AlterConfigs { resource: args.take()?, changes: args.take()? },
         "deleteRecords" => AdminCommand::DeleteRecords { partition: args.take()?, offset: args.take()? },
         "describeGroup" => AdminCommand::DescribeGroup { group: args.take()? },
         _ => AdminCommand::Extended(extended_admin(name, args)?),
@@ -86,8 +83,25 @@ fn extended_admin(name: &str, args: &mut Arguments) -> Option<ExtendedAdminComma
         },
         "listGroups" => ExtendedAdminCommand::ListGroups,
         "deleteGroup" => ExtendedAdminCommand::DeleteGroup { group: args.take()? },
-        "listGroupOffsets" => ExtendedAdminCommand::ListGroupOffsets { group: args.take()? },
-        "alterGroupOffsets" => ExtendedAdminCommand::AlterGroupOffsets { group: args.take()?, offsets: args.take()? },
+        "listGroupOffsets" => ExtendedAdminCommand::FetchGroupOffsets {
+            group: args.take()?,
+            partitions: args.take()?,
+            require_stable: args.take()?,
+        },
+        "alterGroupOffsets" => ExtendedAdminCommand::CommitGroupOffsets { group: args.take()?, offsets: args.take()? },
+        "createTopic" => ExtendedAdminCommand::CreateTopic { topic: args.take()?, validate_only: args.take()? },
+        "createPartitions" => ExtendedAdminCommand::CreatePartitions {
+            topic: args.take()?,
+            total: args.take()?,
+            assignments: args.take()?,
+            validate_only: args.take()?,
+        },
+        "alterConfigs" => ExtendedAdminCommand::AlterConfigs {
+            resource: args.take()?,
+            changes: args.take()?,
+            operations: args.take()?,
+            validate_only: args.take()?,
+        },
         _ => return None,
     })
 }

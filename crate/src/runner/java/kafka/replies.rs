@@ -3,8 +3,8 @@
 use crate::java::Data;
 use crate::node::{
     ClusterMetadata, ClusterNode, ConsumerRecord, DescribedConfig, ExtendedReply, FetchedBatch, GroupDescription,
-    GroupListing, GroupMetadata, MemberDescription, OffsetAndMetadata, OffsetAndTimestamp, PartitionInfo,
-    RebalanceEvent, RecordMetadata, Reply, TopicDescription, TopicPartition,
+    GroupListing, GroupMetadata, MemberDescription, MemberDetails, OffsetAndMetadata, OffsetAndTimestamp,
+    PartitionInfo, RebalanceEvent, RecordMetadata, Reply, TopicDescription, TopicPartition,
 };
 use crate::record::{Batch, TimestampType};
 use crate::runner::java::data::{ToData, list, to_data};
@@ -35,6 +35,10 @@ pub(super) fn convert(reply: &Reply) -> Option<(&'static str, Data)> {
         Reply::Extended(ExtendedReply::Metadata(cluster)) => cluster.to_data(),
         Reply::Extended(ExtendedReply::Configs(configs)) => configs.to_data(),
         Reply::Extended(ExtendedReply::Groups(groups)) => groups.to_data(),
+        Reply::Extended(ExtendedReply::PartitionErrors(errors)) => errors.to_data(),
+        Reply::Extended(ExtendedReply::CreatedTopic { id, partitions, replication_factor, configs, failure }) => {
+            list![id, partitions, i32::from(*replication_factor), configs, failure]
+        }
         Reply::Extended(ExtendedReply::Acknowledged { partition, topic_id, offsets, failure, commit }) => {
             list![partition, topic_id, offsets, failure, commit]
         }
@@ -96,6 +100,10 @@ to_data! {
         list![it.entry.name, it.entry.value, source, it.entry.is_sensitive, it.is_read_only, config_type]
     };
     it: GroupListing => list![it.group_id, it.group_type, it.protocol, it.state];
-    it: GroupDescription => list![it.coordinator, it.protocol, it.state, it.assignor, it.group_epoch, it.members];
-    it: MemberDescription => list![it.member_id, it.group_instance_id, it.client_id, it.assignment];
+    it: GroupDescription => {
+        let (epoch, target_epoch) = (it.group_epoch, it.target_assignment_epoch);
+        list![it.coordinator, it.protocol, it.state, it.assignor, epoch, it.members, it.is_simple, target_epoch]
+    };
+    it: MemberDescription => list![it.member_id, it.group_instance_id, it.client_id, it.assignment, it.details];
+    it: MemberDetails => list![it.host, it.rack, it.target_assignment, it.epoch, it.is_upgraded];
 }
