@@ -1,5 +1,6 @@
 import com.sun.source.tree.*;
 import com.sun.source.util.JavacTask;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.*;
 import java.nio.charset.StandardCharsets;
 import java.util.*;
@@ -18,13 +19,17 @@ public class Signatures {
 
     static final Map<String, Declared> library = new TreeMap<>();
 
-    public static void main(String[] files) throws Exception {
+    static void read(String[] files) throws Exception {
         JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
         var sources = javac.getStandardFileManager(null, null, StandardCharsets.UTF_8).getJavaFileObjects(files);
         DiagnosticListener<JavaFileObject> syntaxErrors = System.out::println;
         for (var unit : ((JavacTask) javac.getTask(null, null, syntaxErrors, null, null, sources)).parse()) {
             for (Tree tree : unit.getTypeDecls()) declare(unit.getPackageName() + ".", tree, null);
         }
+    }
+
+    public static void main(String[] files) throws Exception {
+        read(files);
         for (Declared type : library.values()) {
             if (!isPublic(type)) continue;
             try {
@@ -51,15 +56,14 @@ public class Signatures {
         Class<?> real = load(type);
         Set<String> findings = new TreeSet<>();
         if (!isVisible(real.getModifiers())) findings.add("is not public");
-        Map<String, Api> ours = new TreeMap<>();
+        Map<String, Api> ours = allMembers(type);
         for (Declared ancestor : ancestors(type)) {
             if (isPublic(ancestor) && !load(ancestor).isAssignableFrom(real)) findings.add("is no " + ancestor.name);
-            for (Api api : members(ancestor, type)) ours.putIfAbsent(api.key, api);
         }
         for (Declared ancestor : ancestors(type)) compareConstants(ancestor, real, findings);
-        Map<Api, Boolean> theirs = realMembers(real);
+        List<Api> theirs = realMembers(real);
         for (Api api : ours.values()) {
-            List<Api> same = theirs.keySet().stream().filter(other -> other.key.equals(api.key)).toList();
+            List<Api> same = theirs.stream().filter(other -> other.key.equals(api.key)).toList();
             if (same.isEmpty()) findings.add("has no " + api.key);
             else if (same.get(0).isStatic != api.isStatic) findings.add(api.key + " differs in being static");
             else if (!same.get(0).checked.equals(api.checked)) findings.add(api.key + " throws " + same.get(0).checked);
@@ -68,14 +72,40 @@ public class Signatures {
                 findings.add(api.key + " returns " + same.get(0).type);
             }
         }
-        List<String> names = ours.values().stream().filter(api -> api.key.endsWith(")")).map(Api::name).toList();
-        theirs.forEach((api, isCallable) -> {
-            // Object.getClass is not meant as an overload of AbstractConfig.getClass(String).
-            if (api.name.equals("getClass")) return;
-            if (!isCallable || !names.contains(api.name) || ours.containsKey(api.key)) return;
-            findings.add("lacks the overload " + api.key);
-        });
+        // JUnit's overloads for narrower types do the same as those for wider ones.
+        if (type.name.startsWith("org.junit.")) return findings;
+        var isDeclared =
+            executables(real).stream().collect(Collectors.partitioningBy(e -> ours.containsKey(api(e).key)));
+        for (Executable e : isDeclared.get(false)) {
+            boolean isCallable =
+                Modifier.isPublic(e.getModifiers()) && Stream.of(e.getParameterTypes()).allMatch(Signatures::exists);
+            if (isCallable && isDeclared.get(true).stream().anyMatch(other -> mayTakeCall(other, e))) {
+                findings.add("lacks the overload " + api(e).key);
+            }
+        }
         return findings;
+    }
+
+    /** Whether a call of the absent overload may select ours. If not, the compiler refuses it by absent.txt. */
+    static boolean mayTakeCall(Executable ours, Executable absent) {
+        if (!ours.getName().equals(absent.getName())) return false;
+        if (ours.isVarArgs() || absent.isVarArgs()) return true;
+        Class<?>[] a = ours.getParameterTypes(), b = absent.getParameterTypes();
+        return a.length == b.length && IntStream.range(0, a.length).allMatch(i -> mayShareValue(a[i], b[i]));
+    }
+    static boolean mayShareValue(Class<?> a, Class<?> b) {
+        if (isScalar(a) && isScalar(b) || a.isInterface() || b.isInterface()) return true;
+        return boxed(a).isAssignableFrom(boxed(b)) || boxed(b).isAssignableFrom(boxed(a));
+    }
+    static boolean isScalar(Class<?> type) { return MethodType.methodType(type).unwrap().hasPrimitives(); }
+    static Class<?> boxed(Class<?> type) {
+        return MethodType.methodType(type).wrap().returnType();
+    }
+
+    static Map<String, Api> allMembers(Declared type) {
+        Map<String, Api> all = new TreeMap<>();
+        for (Declared ancestor : ancestors(type)) for (Api api : members(ancestor, type)) all.putIfAbsent(api.key, api);
+        return all;
     }
 
     /** Those that are string literals, such as config keys. */
@@ -158,8 +188,8 @@ public class Signatures {
         return isItself ? parent.getTypeArguments().get(index) : result;
     }
 
-    /** In the order of `ancestors`, each with whether it is public and the library has all its parameter types. */
-    static Map<Api, Boolean> realMembers(Class<?> real) {
+    /** In the order of `ancestors`. */
+    static List<Class<?>> supertypes(Class<?> real) {
         List<Class<?>> all = new ArrayList<>(List.of(real));
         for (int i = 0; i < all.size(); i++) {
             if (all.get(i).getSuperclass() != null) all.add(all.get(i).getSuperclass());
@@ -167,29 +197,38 @@ public class Signatures {
         }
         all.add(Object.class);
         all.subList(1, all.size()).sort(Comparator.comparing(Class::isInterface));
-        Map<Api, Boolean> members = new LinkedHashMap<>();
-        List<Executable> executables = new ArrayList<>(List.of(real.getDeclaredConstructors()));
-        for (Class<?> type : all) {
+        return all;
+    }
+
+    static List<Executable> executables(Class<?> real) {
+        List<Executable> all = new ArrayList<>(List.of(real.getDeclaredConstructors()));
+        for (Class<?> type : supertypes(real)) {
             for (Method method : type.getDeclaredMethods()) {
                 boolean isInherited = !type.isInterface() || !Modifier.isStatic(method.getModifiers());
-                if (type == real || isInherited) executables.add(method);
+                if (type == real || isInherited) all.add(method);
             }
+        }
+        all.removeIf(e -> e.isSynthetic() || !isVisible(e.getModifiers()));
+        return all;
+    }
+
+    static List<Api> realMembers(Class<?> real) {
+        List<Api> members = new ArrayList<>(executables(real).stream().map(Signatures::api).toList());
+        for (Class<?> type : supertypes(real)) {
             for (Field f : type.getDeclaredFields()) {
                 boolean isStatic = Modifier.isStatic(f.getModifiers());
                 Api api = new Api(f.getName(), f.getName(), isStatic, f.getType().getSimpleName(), Set.of());
-                if (isVisible(f.getModifiers())) members.put(api, false);
+                if (isVisible(f.getModifiers())) members.add(api);
             }
         }
-        for (Executable e : executables) {
-            if (e.isSynthetic() || !isVisible(e.getModifiers())) continue;
-            Api api = executable(e instanceof Method ? e.getName() : "<init>", Modifier.isStatic(e.getModifiers()),
-                e instanceof Method method ? method.getReturnType().getSimpleName() : "",
-                Stream.of(e.getParameterTypes()).map(Class::getSimpleName),
-                Stream.of(e.getExceptionTypes()).filter(Signatures::isChecked).map(Class::getSimpleName));
-            boolean hasTypes = Stream.of(e.getParameterTypes()).allMatch(Signatures::exists);
-            members.put(api, hasTypes && Modifier.isPublic(e.getModifiers()));
-        }
         return members;
+    }
+
+    static Api api(Executable e) {
+        return executable(e instanceof Method ? e.getName() : "<init>", Modifier.isStatic(e.getModifiers()),
+            e instanceof Method method ? method.getReturnType().getSimpleName() : "",
+            Stream.of(e.getParameterTypes()).map(Class::getSimpleName),
+            Stream.of(e.getExceptionTypes()).filter(Signatures::isChecked).map(Class::getSimpleName));
     }
 
     static Api executable(String name, boolean isStatic, String type, Stream<String> inputs, Stream<String> checked) {
@@ -213,8 +252,9 @@ public class Signatures {
     }
     static boolean exists(Class<?> type) {
         if (type.isArray()) return exists(type.getComponentType());
-        return type.isPrimitive() || library.containsKey(type.getName()) && library.get(type.getName()).isVisible;
+        return type.isPrimitive() || isOurs(type.getName());
     }
+    static boolean isOurs(String name) { return library.containsKey(name) && library.get(name).isVisible; }
     static boolean isChecked(Class<?> type) {
         return !RuntimeException.class.isAssignableFrom(type) && !Error.class.isAssignableFrom(type);
     }

@@ -38,21 +38,31 @@ function run(file: string): Promise<{ status: unknown; stdout: string; stderr: s
   );
 }
 
-describe("a mistake is refused at javac's line", { concurrency: 2 }, () => {
+const IMPORTS = ["java.util", ...["admin", "consumer", "producer"].map((name) => `org.apache.kafka.clients.${name}`)]
+  .concat("org.apache.kafka.common", "static java.util.stream.Collectors")
+  .map((name) => `import ${name}.*;`)
+  .join(" ");
+
+describe("a mistake is refused at javac's line, and a gap is named as ours", { concurrency: 2 }, () => {
   const cases = read("mistakes.txt")
     .split("\n\n")
     .slice(1)
     .map((text, index) => {
       const [members, body] = text.startsWith("members: ") ? [text.slice("members: ".length), ""] : ["", text];
-      const source = `import java.util.*;\nclass Main {\n${members}\npublic static void main(String[] args) {\n${body}\n}\n}\n`;
+      const source = `${IMPORTS}\nclass Main {\n${members}\npublic static void main(String[] args) {\n${body}\n}\n}\n`;
       const line = source.split("\n").findIndex((one) => one.includes(" // ")) + 1;
-      const [, message = ""] = / \/\/ (.*)/.exec(text) ?? [];
-      return { text, line, message, file: write(`mistake-${index}`, source.replace(/ \/\/ .*/, "")) };
+      const [, valid, message = ""] = / \/\/ (valid: )?(.*)/.exec(text) ?? [];
+      return { text, line, valid, message, file: write(`mistake-${index}`, source.replace(/ \/\/ .*/, "")) };
     });
-  const lines = java(join(root, "tests/java/FirstErrors.java"), ...cases.map(({ file }) => file)).split("\n");
-  for (const [index, { text, line, message, file }] of cases.entries())
+  const lines = java(
+    "-cp",
+    libraries,
+    join(root, "tests/java/FirstErrors.java"),
+    ...cases.map(({ file }) => file),
+  ).split("\n");
+  for (const [index, { text, line, valid, message, file }] of cases.entries())
     test(text.replaceAll("\n", " "), async () => {
-      assert.equal(Number(lines[index]), line, "javac's line");
+      assert.equal(Number(lines[index]), valid ? 0 : line, "javac's line");
       const { status, stdout, stderr } = await run(file);
       assert.deepEqual({ status, stdout }, { status: 2, stdout: "" }, stderr);
       assert.ok(stderr.includes(`Main.java:${line}:`) && stderr.includes(message), stderr);

@@ -167,6 +167,11 @@ fn a_limit_stops_the_run_and_is_named() {
             ": the program was stopped because it printed more than 64 MiB",
         ),
         (clients.as_str(), ":3: a run can create at most 500 Kafka clients"),
+        (
+            "new org.apache.kafka.clients.admin.DescribeConfigsOptions().includeSynonyms(true);",
+            ":3: steplog's Java interpreter does not support DescribeConfigsOptions.includeSynonyms(true)",
+        ),
+        ("new java.math.BigDecimal(0.1);", ":3: steplog's Java interpreter does not support a BigDecimal of more"),
         ("while (true) {}", ":3: "),
     ] {
         let program = files.main("A", body);

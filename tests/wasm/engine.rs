@@ -71,7 +71,7 @@ pub static EXPERIMENTS: LazyLock<BTreeMap<String, Vec<u8>>> = LazyLock::new(|| {
     static JAVA: Dir = include_dir!("$CARGO_MANIFEST_DIR/crate/java");
     static SOURCES: Dir = include_dir!("$CARGO_MANIFEST_DIR/book/experiments");
     set_codecs(&COMPRESS.with(JsValue::clone), &DECOMPRESS.with(JsValue::clone));
-    let library: Vec<_> = files(&JAVA).into_iter().filter(|(path, _)| path.ends_with(".java")).collect();
+    let library: Vec<_> = files(&JAVA).into_iter().collect();
     set_java_library(&to_js(json!(library)));
     let sources = files(&SOURCES);
     let named = sources.iter().filter_map(|(path, text)| Some((path.strip_suffix("/experiment.toml")?, text)));

@@ -14,7 +14,7 @@ export const JAVA_SOURCES = "crate/java";
 export function readJavaLibrary(): JavaLibrary {
   const directory = join(root, JAVA_SOURCES);
   const paths = readdirSync(directory, { recursive: true, encoding: "utf8" }).map((path) => path.replaceAll(sep, "/"));
-  const names = paths.filter((path) => path.endsWith(".java")).sort();
+  const names = paths.filter((path) => /\.(java|txt)$/.test(path)).sort();
   return names.map((name) => [name, readFileSync(join(directory, name), "utf8")]);
 }
 

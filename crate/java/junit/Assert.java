@@ -75,7 +75,8 @@ public class Assert {
             String found = format("unexpected exception type thrown;", name(type), name(e.getClass()));
             throw new AssertionError(prefix(text, ": ") + found, e);
         }
-        throw new AssertionError(prefix(text, ": ") + "expected " + name(type) + " to be thrown, but nothing was thrown");
+        throw new AssertionError(
+            prefix(text, ": ") + "expected " + name(type) + " to be thrown, but nothing was thrown");
     }
 
     private static void arrays(String head, Object a, Object b) {
@@ -86,7 +87,8 @@ public class Assert {
         try {
             assertEquals(element(a, i), element(b, i));
         } catch (AssertionError e) {
-            throw new ArrayComparisonFailure(head + "arrays first differed at element [" + i + "]; " + e.getMessage(), e);
+            throw new ArrayComparisonFailure(
+                head + "arrays first differed at element [" + i + "]; " + e.getMessage(), e);
         }
     }
     private static Object element(Object array, int i) {

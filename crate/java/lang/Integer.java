@@ -1,5 +1,7 @@
 package java.lang;
 
+import steplog.Vm;
+
 public final class Integer extends Number implements Comparable<Integer> {
     public static final int MIN_VALUE = 0x80000000, MAX_VALUE = 0x7fffffff, SIZE = 32, BYTES = 4;
     private static final Integer[] CACHE = new Integer[256];
@@ -48,4 +50,10 @@ public final class Integer extends Number implements Comparable<Integer> {
     public boolean equals(Object other) { return other instanceof Integer box && box.value == value; }
     public int hashCode() { return hashCode(value); }
     public String toString() { return toString(value); }
+    public static Integer getInteger(String key, int fallback) { return getInteger(key, valueOf(fallback)); }
+    public static Integer getInteger(String key, Integer fallback) {
+        String text = System.getProperty(key, "");
+        if (text.matches("[-+]?[0#].+")) Vm.unsupported("Integer.getInteger with a radix prefix");
+        try { return valueOf(text); } catch (NumberFormatException e) { return fallback; }
+    }
 }

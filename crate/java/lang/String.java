@@ -104,7 +104,6 @@ public final class String implements Serializable, Comparable<String>, CharSeque
     public byte[] getBytes(String name) throws UnsupportedEncodingException {
         return getBytes(Charset.forName(name));
     }
-    @Unsupported public native void getBytes(int begin, int end, byte[] to, int at);
 
     public boolean equals(Object other) { return other instanceof String && Vm.compare(this, (String) other) == 0; }
     public boolean contentEquals(CharSequence other) { return equals(other.toString()); }

@@ -1,6 +1,7 @@
 // String.format and printf. An instance is one format specifier.
 package steplog;
 
+import java.math.*;
 import java.text.SimpleDateFormat;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.TemporalAccessor;
@@ -101,6 +102,7 @@ public final class Formatter {
         if (kind == 'x' && bits > 0) return fill(has('#') ? "0x" : "", Long.toHexString(unsigned));
         if (kind == 'o' && bits > 0) return fill(has('#') ? "0" : "", Long.toOctalString(unsigned));
         if (kind == 't') return time(arg instanceof Calendar calendar ? calendar.getTime() : arg);
+        if (kind >= 'e' && kind <= 'g' && arg instanceof BigDecimal amount) return exact(amount);
         if (kind >= 'e' && kind <= 'g' && (arg instanceof Double || arg instanceof Float)) {
             return real(((Number) arg).doubleValue(), precision < 0 ? 6 : precision);
         }
@@ -112,6 +114,12 @@ public final class Formatter {
         if (arg instanceof Date || arg instanceof Long) return new SimpleDateFormat(pattern).format(arg);
         if (arg instanceof TemporalAccessor value) return DateTimeFormatter.ofPattern(pattern).format(value);
         throw new IllegalFormatConversionException(suffix, arg.getClass());
+    }
+    private String exact(BigDecimal amount) {
+        if (conversion != 'f') Vm.unsupported(source + " with a BigDecimal");
+        String text = amount.abs().setScale(precision < 0 ? 6 : precision, RoundingMode.HALF_UP).toPlainString();
+        int point = (text + ".").indexOf('.');
+        return signed(amount.signum() < 0, text.substring(0, point), text.substring(point));
     }
     private String real(double value, int places) {
         if (value != value) return "NaN";

@@ -1,7 +1,7 @@
 package steplog;
 
 /**
- * Marks an interface's method that Kafka has removed. A call of it is a compile error, whose correction is the value,
+ * Marks a method that Kafka has removed. A call of it is a compile error, whose correction is the value,
  * with $1 for the first argument.
  */
 public @interface Removed { String value(); }

@@ -48,7 +48,7 @@ public final class Collectors {
         return new Collector<T, long[], Double>(() -> new long[2], (r, e) -> { r[0] += f.applyAsLong(e); r[1]++; },
             r -> r[1] == 0 ? ifEmpty : Double.valueOf((double) r[0] / r[1]));
     }
-    static <T> Collector<T, ?, Optional<T>> reducing(BinaryOperator<T> f) {
+    public static <T> Collector<T, ?, Optional<T>> reducing(BinaryOperator<T> f) {
         Object none = new Object();
         return Collector.<T, Object, Optional<T>>folding(
             none, (r, e) -> r == none ? e : f.apply((T) r, e), r -> r == none ? Optional.empty() : Optional.of((T) r));
@@ -95,4 +95,20 @@ public final class Collectors {
             Function<? super T, ? extends U> value, BinaryOperator<U> merge, Supplier<M> factory) {
         return Collector.<T, M>into(factory, (map, e) -> map.merge(key.apply(e), value.apply(e), merge));
     }
+    public static <T> Collector<T, ?, IntSummaryStatistics> summarizingInt(ToIntFunction<? super T> f) {
+        return Collector.<T, IntSummaryStatistics>into(IntSummaryStatistics::new, (r, e) -> r.add(f.applyAsInt(e)));
+    }
+    public static <T> Collector<T, ?, LongSummaryStatistics> summarizingLong(ToLongFunction<? super T> f) {
+        return Collector.<T, LongSummaryStatistics>into(LongSummaryStatistics::new, (r, e) -> r.add(f.applyAsLong(e)));
+    }
+    public static <T> Collector<T, ?, T> reducing(T identity, BinaryOperator<T> f) {
+        return Collector.<T, T, T>folding(identity, f, r -> r);
+    }
+    public static <T> Collector<T, ?, Optional<T>> maxBy(Comparator<? super T> c) {
+        return Collectors.<T>reducing(BinaryOperator.<T>maxBy(c));
+    }
+    public static <T> Collector<T, ?, Optional<T>> minBy(Comparator<? super T> c) {
+        return Collectors.<T>reducing(BinaryOperator.<T>minBy(c));
+    }
+    public static <T> Collector<T, ?, Set<T>> toUnmodifiableSet() { return collectingAndThen(toSet(), Set::copyOf); }
 }

@@ -50,4 +50,5 @@ public final class IntStream {
     }
     public void forEach(IntConsumer action) { s.forEach(action::accept); }
     public long count() { return s.count(); }
+    public IntSummaryStatistics summaryStatistics() { return s.collect(Collectors.summarizingInt(e -> e)); }
 }

@@ -51,4 +51,5 @@ public final class LongStream {
     }
     public void forEach(LongConsumer action) { s.forEach(action::accept); }
     public long count() { return s.count(); }
+    public LongSummaryStatistics summaryStatistics() { return s.collect(Collectors.summarizingLong(e -> e)); }
 }

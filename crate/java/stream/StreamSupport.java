@@ -1,7 +1,6 @@
 package java.util.stream;
 
 import java.util.*;
-import java.util.function.*;
 
 public final class StreamSupport {
     private StreamSupport() {}
@@ -15,6 +14,4 @@ public final class StreamSupport {
         }
         return stream;
     }
-    @steplog.Unsupported
-    public static native <T> Stream<T> stream(Supplier<? extends Spliterator<T>> f, int flags, boolean parallel);
 }

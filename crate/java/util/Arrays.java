@@ -25,8 +25,6 @@ public final class Arrays {
     public static boolean deepEquals(Object[] a, Object[] b) { return same(a, b); }
     public static <T> T[] copyOf(T[] a, int length) { return copyOfRange(a, 0, new Object[length].length); }
     public static <T> T[] copyOfRange(T[] a, int i, int j) { return copy(a, i, Vm.newArrayLike(a, span(i, j))); }
-    @Unsupported public static native <T, U> T[] copyOf(U[] a, int n, Class<? extends T[]> type);
-    @Unsupported public static native <T, U> T[] copyOfRange(U[] a, int from, int to, Class<? extends T[]> type);
     public static <T> void sort(T[] a, Comparator<? super T> c) { mergeSort(a, 0, a.length, c); }
     public static <T> void sort(T[] a, int i, int j, Comparator<? super T> c) { range(a, i, j); mergeSort(a, i, j, c); }
     public static void sort(Object[] a, int from, int to) { sort(a, from, to, null); }
@@ -151,6 +149,27 @@ public final class Arrays {
     public static DoubleStream stream(double[] a) { return stream(a, 0, a.length); }
     public static DoubleStream stream(double[] a, int i, int j) { return indexes(a, i, j).mapToDouble(k -> a[k]); }
 
+    public static int binarySearch(byte[] a, byte key) { return search(a.length, i -> a[i], key, null); }
+    public static int binarySearch(char[] a, char key) { return search(a.length, i -> a[i], key, null); }
+    public static int binarySearch(short[] a, short key) { return search(a.length, i -> a[i], key, null); }
+    public static int binarySearch(int[] a, int key) { return search(a.length, i -> a[i], key, null); }
+    public static int binarySearch(long[] a, long key) { return search(a.length, i -> a[i], key, null); }
+    public static int binarySearch(float[] a, float key) { return search(a.length, i -> a[i], key, null); }
+    public static int binarySearch(double[] a, double key) { return search(a.length, i -> a[i], key, null); }
+    public static int binarySearch(Object[] a, Object key) { return search(a.length, i -> a[i], key, null); }
+    public static <T> int binarySearch(T[] a, T key, Comparator<? super T> c) {
+        return search(a.length, i -> a[i], key, c);
+    }
+
+    static int search(int length, IntFunction<Object> element, Object key, Comparator<?> c) {
+        int low = 0;
+        for (int high = length - 1; low <= high; ) {
+            int middle = low + high >>> 1, order = order(c, element.apply(middle), key);
+            if (order == 0) return middle;
+            if (order < 0) low = middle + 1; else high = middle - 1;
+        }
+        return -low - 1;
+    }
     private static int length(Object a) { return Vm.arrayLength(Objects.requireNonNull(a)); }
     private static boolean isArray(Object o) { return o != null && Vm.arrayLength(o) >= 0; }
     private static Object at(Object array, int i) {

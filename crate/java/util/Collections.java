@@ -114,4 +114,13 @@ public final class Collections {
             return element;
         }
     }
+    public static <T> int binarySearch(List<? extends Comparable<? super T>> list, T key) {
+        return Arrays.search(list.size(), list::get, key, null);
+    }
+    public static <T> int binarySearch(List<? extends T> list, T key, Comparator<? super T> c) {
+        return Arrays.search(list.size(), list::get, key, c);
+    }
+    public static int frequency(Collection<?> c, Object e) {
+        return (int) c.stream().filter(it -> Objects.equals(e, it)).count();
+    }
 }

@@ -16,7 +16,6 @@ public class Date implements Serializable, Comparable<Date> {
     public Date(int y, int month, int d, int h, int minute, int s) {
         this(of(DateFields.lenient(y + 1900, month + 1, d, h, minute, s, 0)).millis);
     }
-    @Unsupported public Date(String text) {}
     public static Date from(Instant instant) { return new Date(instant.toEpochMilli()); }
     /** For an instant that was computed from fields. */
     static Date of(Instant instant) { return from(gregorian(instant)); }

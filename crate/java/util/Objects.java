@@ -27,4 +27,12 @@ public final class Objects {
         if (index >= 0 && index < length) return index;
         throw new IndexOutOfBoundsException("Index " + index + " out of bounds for length " + length);
     }
+    public static <T> T requireNonNullElseGet(T value, Supplier<? extends T> other) {
+        return value != null ? value : requireNonNull(other.get(), "supplier.get()");
+    }
+    static int checkFromIndexSize(int from, int size, int length) {
+        if (from >= 0 && size >= 0 && size <= (long) length - from) return from;
+        throw new IndexOutOfBoundsException(
+            "Range [" + from + ", " + from + " + " + size + ") out of bounds for length " + length);
+    }
 }

@@ -74,7 +74,6 @@ public class Random implements Serializable {
         }
         return spare;
     }
-    @steplog.Unsupported public native double nextGaussian(double mean, double stddev);
     public IntStream ints() { return IntStream.generate(() -> nextInt()); }
     public IntStream ints(long count) { return ints().limit(count); }
     public IntStream ints(int origin, int bound) { return IntStream.generate(() -> nextInt(origin, bound)); }

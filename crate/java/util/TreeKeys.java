@@ -1,7 +1,7 @@
 package java.util;
 
 class TreeKeys<E, V> extends MapKeys<E, V> implements NavigableSet<E> {
-    private final NavigableMap<E, V> map;
+    final NavigableMap<E, V> map;
 
     TreeKeys(NavigableMap<E, V> map, V filler) { super(map, filler); this.map = map; }
     public Comparator<? super E> comparator() { return map.comparator(); }

@@ -46,7 +46,10 @@ impl Library {
         let mut library = Library { names: Vec::new(), units: Vec::new() };
         for (file, text) in files {
             let failed = |SyntaxError { at, message }| message!("java-library-error", file, line = at.line, message);
-            library.units.push(syntax::parse(text, &[]).map_err(failed)?);
+            library.units.push(match file {
+                "steplog/absent.txt" => Unit { absent: Some(text.into()), ..Unit::default() },
+                _ => syntax::parse(text, &[]).map_err(failed)?,
+            });
             library.names.push(file.to_string());
         }
         Ok(library)
@@ -123,6 +126,9 @@ impl Library {
                     if let Some((error, correction)) = reported.get_mut(index).zip(correction) {
                         error.message = message!("java-write-instead", message = error.message, code = correction.code);
                         error.correction = Some(correction);
+                    } else if let Some(error) = reported.get_mut(index) {
+                        let code = replacement.replace('$', "arg");
+                        error.message = message!("java-write-instead", message = error.message, code);
                     }
                 }
             }
@@ -165,7 +171,7 @@ mod tests {
     fn each_library_class_has_a_file_of_its_name_in_the_directory_of_its_package() {
         let Library { names, units } = library();
         assert!(!names.is_empty());
-        for (path, Unit { package, classes, .. }) in names.iter().zip(&units) {
+        for (path, Unit { package, classes, .. }) in names.iter().zip(&units).filter(|(_, it)| it.absent.is_none()) {
             let [class] = &classes[..] else { panic!("{path} must declare one top-level class") };
             let full = format!("/{}/{}.java", package.replace('.', "/"), class.name);
             assert!(path.contains('/') && full.ends_with(&format!("/{path}")), "{path} must be the end of {full}");

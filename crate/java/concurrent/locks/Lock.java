@@ -8,4 +8,5 @@ public interface Lock {
     boolean tryLock();
     boolean tryLock(long timeout, TimeUnit unit) throws InterruptedException;
     void unlock();
+    Condition newCondition();
 }

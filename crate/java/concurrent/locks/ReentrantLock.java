@@ -24,6 +24,7 @@ public class ReentrantLock implements Lock {
     public boolean isLocked() { return owner != null; }
     public boolean isHeldByCurrentThread() { return owner == Thread.currentThread(); }
     public int getHoldCount() { return isHeldByCurrentThread() ? holds : 0; }
+    public Condition newCondition() { return new LockCondition(this); }
     public String toString() {
         return super.toString() + (owner == null ? "[Unlocked]" : "[Locked by thread " + owner.getName() + "]");
     }

@@ -15,4 +15,9 @@ public class Uuid {
         byte[] bytes = ByteBuffer.allocate(16).putLong(high).putLong(low).array();
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
+    public static Uuid randomUuid() {
+        UUID random = UUID.randomUUID();
+        Uuid id = new Uuid(random.getMostSignificantBits(), random.getLeastSignificantBits());
+        return id.toString().startsWith("-") ? randomUuid() : id;
+    }
 }

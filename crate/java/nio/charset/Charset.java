@@ -35,6 +35,13 @@ public final class Charset {
         }
         return String.valueOf(chars);
     }
+    /** With the spare capacity that Java's encoder leaves, which shows in array(). */
+    public ByteBuffer encode(String text) {
+        byte[] bytes = toBytes(text);
+        int capacity = (int) (text.length() * (max > 255 ? 1.1f : 1));
+        while (capacity < bytes.length) capacity = 2 * capacity + 1;
+        return ByteBuffer.allocate(capacity).put(bytes).flip();
+    }
     public CharBuffer decode(ByteBuffer buffer) {
         byte[] bytes = new byte[buffer.remaining()];
         buffer.get(bytes);

@@ -18,6 +18,8 @@ pub struct Unit {
     pub package: String,
     pub imports: Vec<Import>,
     pub classes: Vec<ClassDeclaration>,
+    /// The text of the one library file that is not Java: the list of what the library lacks.
+    pub absent: Option<String>,
 }
 
 #[derive(Debug)]

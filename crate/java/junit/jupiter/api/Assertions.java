@@ -90,7 +90,11 @@ public class Assertions {
     }
     public static <T> T assertDoesNotThrow(ThrowingSupplier<T> code) { return assertDoesNotThrow(code, null); }
     public static <T> T assertDoesNotThrow(ThrowingSupplier<T> code, String text) {
-        try { return code.get(); } catch (Throwable e) { return fail(prefix(text) + "Unexpected exception thrown: " + e, e); }
+        try {
+            return code.get();
+        } catch (Throwable e) {
+            return fail(prefix(text) + "Unexpected exception thrown: " + e, e);
+        }
     }
 
     private static void notNull(Object b, Object text) { if (b == null) fail(prefix(text) + "expected: not <null>"); }
@@ -125,7 +129,8 @@ public class Assertions {
         return "expected: " + (x.equals(y) ? identity(a) + x + " but was: " + identity(b) + y : x + " but was: " + y);
     }
     private static String show(Object o) {
-        return "<" + (o instanceof Class<?> type ? Assert.name(type) : Arrays.isArray(o) ? Arrays.text(o, true) : o) + ">";
+        return "<" + (o instanceof Class<?> type ? Assert.name(type) : Arrays.isArray(o) ? Arrays.text(o, true) : o)
+            + ">";
     }
     private static String identity(Object o) {
         return o == null ? "" : o.getClass().getName() + "@" + Integer.toHexString(System.identityHashCode(o));

@@ -58,4 +58,14 @@ public interface Consumer<K, V> extends Closeable {
     OffsetAndMetadata committed(TopicPartition partition);
     @steplog.Removed("close(Duration.ofMillis($2.toMillis($1)))")
     void close(long timeout, java.util.concurrent.TimeUnit unit);
+    @steplog.Removed("committed(Set.of($1), $2).get($1)")
+    OffsetAndMetadata committed(TopicPartition partition, Duration timeout);
+    @steplog.Removed("pause(List.of($1))")
+    void pause(TopicPartition partition);
+    @steplog.Removed("resume(List.of($1))")
+    void resume(TopicPartition partition);
+    @steplog.Removed("seekToBeginning(List.of($1))")
+    void seekToBeginning(TopicPartition partition);
+    @steplog.Removed("seekToEnd(List.of($1))")
+    void seekToEnd(TopicPartition partition);
 }

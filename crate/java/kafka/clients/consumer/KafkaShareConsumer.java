@@ -66,7 +66,6 @@ public class KafkaShareConsumer<K, V> implements ShareConsumer<K, V> {
         }
         return new ConsumerRecords<K, V>(records);
     }
-    @Unsupported public void acknowledge(String topic, int partition, long offset, AcknowledgeType type) {}
     public void acknowledge(ConsumerRecord<K, V> record) { acknowledge(record, AcknowledgeType.ACCEPT); }
     public void acknowledge(ConsumerRecord<K, V> record, AcknowledgeType type) {
         delegate.call("acknowledge", Wire.list(record.topic(), record.partition()), record.offset(), (int) type.id);

@@ -4,7 +4,6 @@ import java.io.Closeable;
 import java.time.Duration;
 import java.util.*;
 import org.apache.kafka.common.*;
-import steplog.*;
 
 public interface ShareConsumer<K, V> extends Closeable {
     Set<String> subscription();
@@ -13,7 +12,6 @@ public interface ShareConsumer<K, V> extends Closeable {
     ConsumerRecords<K, V> poll(Duration timeout);
     void acknowledge(ConsumerRecord<K, V> record);
     void acknowledge(ConsumerRecord<K, V> record, AcknowledgeType type);
-    @Unsupported void acknowledge(String topic, int partition, long offset, AcknowledgeType type);
     Map<TopicIdPartition, Optional<KafkaException>> commitSync();
     Map<TopicIdPartition, Optional<KafkaException>> commitSync(Duration timeout);
     void commitAsync();

@@ -22,4 +22,7 @@ public class Serdes {
     public static Serde<String> String() { return new StringSerde(); }
     public static Serde<Integer> Integer() { return new IntegerSerde(); }
     public static Serde<Long> Long() { return new LongSerde(); }
+    public static <T> Serde<T> serdeFrom(Serializer<T> to, Deserializer<T> from) {
+        return new WrapperSerde<T>(to, from);
+    }
 }

@@ -35,4 +35,7 @@ public final class Utils {
         while (to > from) word = word << 8 | data[--to] & 0xff;
         return word;
     }
+    public static void sleep(long ms) {
+        try { Thread.sleep(ms); } catch (InterruptedException e) { Thread.currentThread().interrupt(); }
+    }
 }

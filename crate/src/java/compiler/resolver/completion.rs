@@ -66,7 +66,7 @@ impl Resolver {
                 seen.push(name);
                 for id in symbols.find_methods(of, name, &is_usable) {
                     let method = symbols.method(id);
-                    if statics.contains(&method.is_static()) && !method.is_removed() && !method.is_unsupported() {
+                    if statics.contains(&method.is_static()) && !method.is_removed() {
                         let result = symbols.text(&symbols.signature(id, of).result);
                         add(name, format!("{result} {}", symbols.method_text(id, of)), Kind::Method);
                     }

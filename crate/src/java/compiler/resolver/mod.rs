@@ -7,7 +7,7 @@ use std::ops::Range;
 use super::Checked;
 use super::symbols::{ClassId, FieldId, MethodId, Place, Symbols, Type, VariableId};
 use crate::java::completion::CURSOR;
-use crate::java::syntax::tree::{Access, CONSTRUCTOR, ClassDeclaration, ClassKind, Name, Position, TypeName};
+use crate::java::syntax::tree::{Access, ClassDeclaration, ClassKind, Name, Position, TypeName};
 use crate::message::message;
 
 /// The names in scope in one function.
@@ -245,7 +245,8 @@ impl Resolver {
             }
         }
         let mut imported = symbols.static_imports(name, &self.place).into_iter();
-        let field = imported.find_map(|class| self.field(symbols, at, &Type::raw(class), name).ok());
+        let accepts = |access, owner| symbols.is_accessible(access, owner, &self.place);
+        let field = imported.find_map(|class| symbols.find_field(&Type::raw(class), name, &accepts));
         field.map(|field| bind(field, None)).transpose()
     }
 
@@ -307,9 +308,7 @@ impl Resolver {
         if !methods.is_empty() {
             return Ok(methods);
         }
-        let shown =
-            if name == CONSTRUCTOR { format!("new {}", symbols.text(&symbols.erasure(of))) } else { name.into() };
-        Err(self.place.error(at, symbols.unknown_member(of, &shown.into(), &self.place)))
+        Err(self.place.error(at, symbols.unknown_member(of, &name.into(), &self.place)))
     }
 }
 

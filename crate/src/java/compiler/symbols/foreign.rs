@@ -21,7 +21,8 @@ Gson: com.google.gson. Gson GsonBuilder JsonObject JsonParser
 fastjson: com.alibaba.fastjson JSON JSONObject JSONArray
 JDBC: java.sql. javax.sql. Connection DriverManager DataSource PreparedStatement ResultSet SQLException
 Lombok: lombok. Slf4j Data Getter Setter Builder ToString SneakyThrows *ArgsConstructor
-reflection: java.lang.reflect. java.lang.invoke. Method Field Constructor Proxy
+reflection: java.lang.reflect. java.lang.invoke. Class. Method Field Constructor Proxy
+serialization: java.io.Object
 I/O: java.io.File java.io.RandomAccess java.nio.file. java.nio.channels. java.net. File Files Path Paths FileReader \
 FileWriter FileInputStream FileOutputStream RandomAccessFile FileChannel *Socket SocketChannel URL HttpClient";
 
@@ -38,13 +39,9 @@ pub fn foreign_name(name: &str) -> Option<Message> {
     let mut libraries = LIBRARIES.lines().filter_map(|line| line.split_once(": "));
     let library = match libraries.find(|(_, words)| words.split(' ').any(is_meant))?.0 {
         "reflection" => message!("java-reflection"),
+        "serialization" => message!("java-serialization"),
         "I/O" => message!("java-files-and-sockets"),
         library => Message::verbatim(library),
     };
     Some(message!("java-foreign", name, library))
-}
-
-/// For a mistake that may instead be a method which our library lacks.
-pub fn or_missing(message: Message, is_library: bool) -> Message {
-    if is_library { message!("java-or-missing", message) } else { message }
 }

@@ -127,11 +127,7 @@ impl Symbols<'_> {
         methods.all(|other| self.overrides(method, other, class)).then(|| self.signature(method, &plain))
     }
 
-    /// Whether a member that it lacks here may exist on a JVM.
-    pub fn may_lack_members(&self, class: ClassId) -> bool {
-        self.classes[class].ancestors.iter().any(|one| *one != self.known.object && self.is_library_class(*one))
-    }
-
+    /// The error for a field, method, constructor or nested class that `place` cannot find.
     pub fn unknown_member(&self, of: &Type, name: &Name, place: &Place) -> Message {
         let owner = self.text(&self.erasure(of));
         let owners = self.owners(of).into_iter().map(|owner| &self.classes[owner]);
@@ -146,17 +142,30 @@ impl Symbols<'_> {
         });
         let (usable, hidden): (Vec<_>, Vec<_>) =
             members.partition(|(_, access, owner)| self.is_accessible(*access, *owner, place));
-        let class = self.erasure(of).class();
-        if hidden.iter().any(|(known, _, owner)| *known == name && !self.is_library_class(*owner)) {
-            return message!("java-private", name = &**name, owner);
-        } else if class.is_some_and(|class| self.classes[class].name == "java.lang.Class") {
-            return message!("java-foreign", name = format!("Class.{name}"), library = message!("java-reflection"));
+        let is_private = hidden.iter().any(|(known, _, owner)| *known == name && !self.is_library_class(*owner));
+        let name = &**name;
+        let is_other_kind = usable.iter().any(|(known, ..)| &***known == name && name != CONSTRUCTOR)
+            || matches!((of, name), (Type::Array(_), "length"));
+        if let Some(message) = self.absent_member(of, name).filter(|_| !is_other_kind) {
+            return message;
+        } else if name == CONSTRUCTOR {
+            return message!("java-no-constructor", owner);
+        } else if is_private {
+            return message!("java-private", name, owner);
+        } else if is_other_kind {
+            return match self.find_methods(of, name, &|access, owner| self.is_accessible(access, owner, place))[..] {
+                [] => message!("java-is-field", name, owner),
+                _ => message!("java-is-method", name, owner),
+            };
         }
-        let message = match class.is_some_and(|class| self.may_lack_members(class)) {
-            true => message!("java-unsupported-member", owner, name = &**name),
-            false => message!("java-unknown-member", owner, name = &**name),
+        let message = match of.class() {
+            Some(class) if !self.is_library_class(class) => message!("java-undeclared-member", owner, name),
+            Some(class) if self.package_of(class).starts_with("java.") => {
+                message!("java-check-name", message = message!("java-not-in-java-17", owner, name))
+            }
+            _ => message!("java-check-name", message = message!("java-unknown-member", owner, name)),
         };
-        message.suggesting(name, usable.iter().map(|(known, ..)| &***known).filter(|known| *known != &**name))
+        message.suggesting(name, usable.iter().map(|(known, ..)| &***known).filter(|known| *known != CONSTRUCTOR))
     }
 
     /// `send(ProducerRecord<K, V>)`.

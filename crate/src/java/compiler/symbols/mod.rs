@@ -2,6 +2,7 @@
 //!
 //! The tables only grow: code adds its local classes and lambdas, and changes no earlier declaration.
 
+mod absent;
 mod foreign;
 mod members;
 mod type_names;
@@ -9,7 +10,7 @@ mod types;
 
 use std::ops::Range;
 
-pub use self::foreign::or_missing;
+pub use self::absent::Passed;
 pub use self::types::{BOOLEAN, INT, Signature, Type};
 
 use super::{Checked, Error};
@@ -134,11 +135,6 @@ impl Method<'_> {
 
     pub fn is_abstract(&self) -> bool {
         self.declaration.modifiers.is_abstract
-    }
-
-    /// It is declared only so that a call of it selects no other overload.
-    pub fn is_unsupported(&self) -> bool {
-        self.declaration.modifiers.annotations.iter().any(|one| one.is("Unsupported"))
     }
 
     /// It is declared only so that a call of it can be corrected.

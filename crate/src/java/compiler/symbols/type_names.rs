@@ -65,15 +65,14 @@ impl Symbols<'_> {
     }
 
     /// A class among the type arguments, and a bound of its variable that it does not inherit. A class whose ancestors
-    /// are not listed yet passes, and so does one that may have the interface on a JVM.
+    /// are not listed yet passes, and so does one that has the supertype only on a JVM.
     pub fn violated_bound<'t>(&'t self, variables: &[Type], arguments: &'t [Type]) -> Option<(&'t Type, &'t Type)> {
         variables.iter().zip(arguments).find_map(|(variable, argument)| {
             let Type::Variable(variable) = variable else { return None };
-            let class = argument.class().filter(|class| !self.classes[*class].ancestors.is_empty())?;
+            argument.class().filter(|class| !self.classes[*class].ancestors.is_empty())?;
             let is_violated = |bound: ClassId| {
-                let is_unsure =
-                    self.is_library_class(bound) && self.classes[bound].is_interface() && self.may_lack_members(class);
-                !is_unsure && !self.is_erased_subtype(argument, &Type::raw(bound))
+                !self.is_erased_subtype(argument, &Type::raw(bound))
+                    && !self.is_real_subtype(argument, &self.classes[bound].declaration.name)
             };
             Some((
                 argument,
@@ -191,39 +190,46 @@ impl Symbols<'_> {
         paths.filter_map(|path| self.find_qualified(path, place)).collect()
     }
 
-    /// The error for a name that is a missing library's, by the imports or by the name itself.
+    /// The error for a name that is a missing library's, or absent from ours, by the imports or by the name itself.
     pub fn missing_library(&self, name: &str, place: &Place) -> Option<Message> {
         let (first, imports) = (name.split('.').next()?, &self.units[place.unit].imports);
         let is_missing = |path: &[Name]| self.find_qualified(path, place).is_none();
         if let Some(Import { path, .. }) = self.single_import(first, place) {
-            let name = path.join(".") + &name[first.len()..];
-            return Some(foreign_name(&name).unwrap_or_else(|| message!("java-unsupported-class", name)));
+            return Some(self.unknown_qualified(path, place));
         }
         // A wildcard brings in classes, and a static one members.
         let is_class = first.starts_with(char::is_uppercase) && first.contains(char::is_lowercase);
         let mut wildcards =
             imports.iter().filter(|one| one.is_wildcard && one.is_static != is_class && is_missing(&one.path));
-        foreign_name(name).or_else(|| wildcards.find_map(|one| foreign_name(&(one.path.join(".") + ".*"))))
+        let mut classes = self.static_imports(&first.into(), place).into_iter();
+        classes
+            .find_map(|class| self.absent_member(&Type::raw(class), first))
+            .or_else(|| self.absent_class(first, imports))
+            .or_else(|| foreign_name(name))
+            .or_else(|| wildcards.find_map(|one| foreign_name(&(one.path.join(".") + ".*"))))
+    }
+
+    pub(super) fn importable(&self, name: &str, place: &Place) -> Option<ClassId> {
+        self.top_level.get(name)?.iter().copied().find(|class| self.is_visible(*class, place))
+    }
+
+    pub(super) fn suggesting_class(&self, message: Message, name: &str, place: &Place) -> Message {
+        let visible = self.classes.iter().enumerate().filter(|(class, _)| self.is_visible(*class, place));
+        // Class names share long words, such as `Partitioner`.
+        let near = nearest_within(name, visible.map(|(_, class)| &*class.declaration.name), (name.len() / 4).min(2));
+        message.suggesting(name, near)
     }
 
     pub fn unknown_class(&self, at: Position, path: &[Name], place: &Place) -> Error {
-        let is_visible = |class: &&ClassId| self.is_visible(**class, place);
-        let importable = self.top_level.get(&path[0]).into_iter().flatten().find(is_visible);
-        let name = path.join(".");
-        let message = match (importable, self.missing_library(&name, place)) {
-            (Some(class), _)
-                if self.find_simple(&path[0], place).is_none() && self.single_import(&path[0], place).is_none() =>
-            {
-                message!("java-missing-import", name = &*path[0], import = self.classes[*class].name)
-            }
-            (_, Some(message)) => message,
-            _ if path.len() > 1 => message!("java-unsupported-class", name),
-            _ => {
-                let visible = self.classes.iter().enumerate().filter(|(class, _)| self.is_visible(*class, place));
-                // Class names share long words, such as `Partitioner`.
-                let near = nearest_within(&name, visible.map(|(_, class)| &*class.declaration.name), 2);
-                message!("java-unknown-class", name).suggesting(&name, near)
-            }
+        let name = &*path[0];
+        let is_package = path.len() > 1 && name.starts_with(char::is_lowercase);
+        let message = if is_package || self.find_simple(&path[0], place).is_some() {
+            self.unknown_qualified(path, place)
+        } else if let Some(class) = self.importable(name, place).filter(|_| self.single_import(name, place).is_none()) {
+            message!("java-missing-import", name, import = self.classes[class].name)
+        } else {
+            let unknown = || self.suggesting_class(message!("java-unknown-class", name), name, place);
+            self.missing_library(name, place).unwrap_or_else(unknown)
         };
         place.error(at, message)
     }

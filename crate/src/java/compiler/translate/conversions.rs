@@ -121,6 +121,6 @@ impl<'a> Translator<'_, 'a> {
         if typing::is_castable(self.symbols, of, to) {
             return Ok(());
         }
-        self.error(*at, message!("java-incompatible", found = self.symbols.text(of), wanted = self.symbols.text(to)))
+        self.error(*at, self.symbols.incompatible(of, to))
     }
 }

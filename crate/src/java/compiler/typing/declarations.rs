@@ -1,6 +1,6 @@
 //! Checks a class's declarations, apart from their code.
 
-use crate::java::compiler::symbols::{ClassId, MethodId, Place, Symbols, Type, or_missing};
+use crate::java::compiler::symbols::{ClassId, MethodId, Passed, Place, Symbols, Type};
 use crate::java::compiler::{Checked, Error};
 use crate::java::syntax::tree::*;
 use crate::message::message;
@@ -79,10 +79,12 @@ fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<(
         && class.declaration.kind != ClassKind::Record
         && modifiers.annotations.iter().any(|one| one.is("Override"))
     {
-        return Err(place.error(
-            *at,
-            or_missing(message!("java-overrides-nothing", method = text), symbols.may_lack_members(method.owner)),
-        ));
+        let passed: Vec<_> = method.signature.parameters.iter().map(Passed::Value).collect();
+        let absent = class.supertypes.iter().find_map(|of| match symbols.find_methods(of, name, &|_, _| true)[..] {
+            [] => symbols.absent_member(of, name),
+            _ => symbols.absent_call(of, name, &passed, None),
+        });
+        return Err(place.error(*at, absent.unwrap_or_else(|| message!("java-overrides-nothing", method = text))));
     }
     // An override may narrow the result and the checked exceptions, and widen the access (JLS 8.4.8.3).
     for other in overridden {

@@ -1,7 +1,8 @@
 //! Chooses among the methods of one name, by the types of the arguments (JLS 15.12.2).
 
 use super::Inference;
-use crate::java::compiler::symbols::{MethodId, Place, Signature, Symbols, Type, or_missing};
+use crate::java::compiler::symbols::{MethodId, Passed, Place, Signature, Symbols, Type};
+use crate::java::syntax::tree::CONSTRUCTOR;
 use crate::message::{Message, message};
 use crate::sorting::SharedSort;
 
@@ -88,6 +89,13 @@ impl ArgumentType<'_> {
         }
     }
 
+    fn passed(&self) -> Passed<'_> {
+        match self {
+            ArgumentType::Value(of, _) | ArgumentType::Call(of) => Passed::Value(of),
+            ArgumentType::Function(shape) => Passed::Function(&shape.arities),
+        }
+    }
+
     fn fits(&self, symbols: &Symbols<'_>, inference: &mut Inference, parameter: &Type, may_box: bool) -> bool {
         match *self {
             ArgumentType::Value(of, branches) => {
@@ -124,10 +132,11 @@ impl Candidates {
         Candidates { methods, receiver, type_arguments }
     }
 
-    /// Those that Kafka 4 still has. `None` if it has all.
+    /// Those that Kafka 4 still has. `None` if it has all or none.
     pub fn without_removed(&self, symbols: &Symbols<'_>) -> Option<Candidates> {
         let methods: Vec<_> = self.methods.iter().copied().filter(|one| !symbols.method(*one).is_removed()).collect();
-        (methods != self.methods).then(|| Candidates::new(methods, self.receiver.clone(), self.type_arguments.clone()))
+        (methods != self.methods && !methods.is_empty())
+            .then(|| Candidates::new(methods, self.receiver.clone(), self.type_arguments.clone()))
     }
 
     /// It keeps the bounds that the arguments give to the selected method's unknowns.
@@ -152,7 +161,11 @@ impl Candidates {
             }
             let methods = self.most_specific(symbols, &applicable, arguments, phase);
             let [(_, method)] = methods[..] else {
-                return Ok(Resolution::Tie(Tie { methods, phase, ambiguity: self.ambiguity(symbols, &applicable) }));
+                // A lambda's body settles most ties.
+                let is_final = arguments.iter().all(|argument| argument.known().is_some());
+                let absent = is_final.then(|| self.absent(symbols, arguments)).flatten();
+                let ambiguity = absent.unwrap_or_else(|| self.ambiguity(symbols, &applicable));
+                return Ok(Resolution::Tie(Tie { methods, phase, ambiguity }));
             };
             return match self.apply(symbols, inference, method, arguments, phase) {
                 Some(selected) if applicable.len() == 1 || !selected.is_guess => Ok(Resolution::Selected(selected)),
@@ -163,8 +176,17 @@ impl Candidates {
             arguments.iter().map(|argument| argument.known().map_or_else(|| "lambda".into(), |of| symbols.text(of)));
         let found = found.collect::<Vec<_>>().join(", ");
         let methods = self.list(symbols, &self.methods);
-        let is_library = self.methods.iter().any(|one| symbols.is_library_class(symbols.method(*one).owner));
-        Err(or_missing(message!("java-no-overload", found, methods), is_library))
+        Err(self.absent(symbols, arguments).unwrap_or_else(|| message!("java-no-overload", found, methods)))
+    }
+
+    /// The error if the arguments fit an overload that our library lacks, or that Kafka has removed.
+    fn absent(&self, symbols: &Symbols<'_>, arguments: &[ArgumentType<'_>]) -> Option<Message> {
+        let name = match &*symbols.method(*self.methods.first()?).declaration.name {
+            "create" if self.receiver == symbols.string() => CONSTRUCTOR,
+            name => name,
+        };
+        let passed: Vec<_> = arguments.iter().map(ArgumentType::passed).collect();
+        symbols.absent_call(&self.receiver, name, &passed, Some(self.list(symbols, &self.methods)))
     }
 
     /// `None` unless the method is applicable in that phase. Either way it may have added bounds.
@@ -247,9 +269,8 @@ impl Candidates {
 
     fn list(&self, symbols: &Symbols<'_>, methods: &[MethodId]) -> Message {
         const SHOWN_MAX: usize = 8;
-        let methods: Vec<_> = methods.iter().filter(|method| !symbols.method(**method).is_unsupported()).collect();
         let texts =
-            methods.iter().take(SHOWN_MAX).map(|method| format!("`{}`", symbols.method_text(**method, &self.receiver)));
+            methods.iter().take(SHOWN_MAX).map(|method| format!("`{}`", symbols.method_text(*method, &self.receiver)));
         Message::list(texts.chain((methods.len() > SHOWN_MAX).then(|| "…".into())).map(Message::verbatim).collect())
     }
 
@@ -267,11 +288,12 @@ impl Candidates {
     ) -> Option<Message> {
         let (method, of) = (symbols.method(id), &self.receiver);
         if method.is_removed() {
-            return Some(message!("java-removed", method = symbols.method_text(id, of)));
+            let passed: Vec<_> = method.signature.parameters.iter().map(Passed::Value).collect();
+            let release = symbols.removed_in(of, &method.declaration.name, &passed).unwrap_or_default();
+            return Some(message!("java-removed", release, name = symbols.method_text(id, of)));
         }
-        if !symbols.is_library(place.unit) && (method.is_unsupported() || is_missing_clone(symbols, id, of)) {
-            let owner = symbols.text(&symbols.erasure(of));
-            return Some(message!("java-unsupported-member", owner, name = symbols.method_text(id, of)));
+        if !symbols.is_library(place.unit) && is_missing_clone(symbols, id, of) {
+            return Some(message!("java-absent", name = format!("{}.clone", symbols.text(&symbols.erasure(of)))));
         }
         let is_unsure = self.methods.len() > 1
             && !symbols.is_library_class(method.owner)

@@ -1,0 +1,4 @@
+package org.apache.kafka.common.security.scram;
+
+/** Only its name is used, in sasl.jaas.config. */
+public class ScramLoginModule { private ScramLoginModule() {} }

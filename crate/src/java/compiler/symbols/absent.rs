@@ -1,0 +1,190 @@
+//! Tells a removed API and a gap in our library from the reader's mistake, by the library's `steplog/absent.txt`.
+//!
+//! That file describes its format. It is searched as text, and only after a name or a call has not resolved.
+
+use super::foreign::foreign_name;
+use super::{ClassId, Place, Symbols, Type};
+use crate::java::syntax::tree::{CONSTRUCTOR, Import, Name, primitive_named};
+use crate::message::{Message, message};
+
+/// A listing without imports means a class of these by a name of one word, such as `Scanner`. Those of other packages,
+/// such as `Order`, are more often its own.
+const COMMON_PACKAGES: [&str; 5] =
+    ["java.io", "java.time", "java.util", "java.util.concurrent", "org.apache.kafka.common"];
+
+/// More than any real name has. Each part costs a search.
+const NAME_PARTS_MAX: usize = 16;
+
+/// Classes of a package, or members of a class.
+#[derive(Clone, Copy)]
+struct Row<'a> {
+    owner: &'a str,
+    entries: &'a str,
+    /// The Kafka release that removed them.
+    release: Option<&'a str>,
+    successor: Option<&'a str>,
+}
+
+/// What a call passes for a parameter.
+pub enum Passed<'t> {
+    Value(&'t Type),
+    /// A lambda or method reference, with the numbers of parameters that it can take. Empty if it can take any.
+    Function(&'t [usize]),
+}
+
+impl<'a> Row<'a> {
+    fn entries(self) -> impl Iterator<Item = &'a str> {
+        self.entries.split(' ')
+    }
+
+    fn has(self, name: &str) -> bool {
+        self.entries().any(|entry| entry.split('(').next() == Some(name))
+    }
+
+    /// `others` are the overloads that we have.
+    fn refusal(self, name: &str, others: Option<Message>) -> Message {
+        let instead = self.successor.map(|code| Message::verbatim(format!("`{code}`"))).or(others);
+        match (self.release.map(|release| message!("java-removed", release, name)), instead) {
+            (Some(message), Some(instead)) => message!("java-use-instead", message, instead),
+            (Some(message), None) => message!("java-no-successor", message),
+            (None, Some(instead)) => message!("java-absent-overload", name, instead),
+            (None, None) => foreign_name(name).unwrap_or_else(|| message!("java-absent", name)),
+        }
+    }
+}
+
+impl<'a> Symbols<'a> {
+    fn rows(&self, is_wanted: &dyn Fn(&str) -> bool) -> Vec<Row<'a>> {
+        let row = |line: &'a str| {
+            let mut fields = line.split('|');
+            let owner = fields.next().filter(|owner| is_wanted(owner))?;
+            Some(Row { owner, entries: fields.next()?, release: fields.next(), successor: fields.next() })
+        };
+        self.units.iter().find_map(|unit| unit.absent.as_deref()).unwrap_or_default().lines().filter_map(row).collect()
+    }
+
+    /// Those that may have the member.
+    fn rows_of(&self, of: &Type, member: &str) -> Vec<Row<'a>> {
+        let mut owners = self.owners(of);
+        // A class in an `extends` clause is looked up before ancestors are listed.
+        owners.extend(of.class());
+        owners.truncate(if member == CONSTRUCTOR { 1 } else { usize::MAX });
+        owners.retain(|class| self.is_library_class(*class));
+        self.rows(&|owner| owners.iter().any(|class| self.classes[*class].name == owner))
+    }
+
+    fn member_text(&self, of: &Type, name: &str) -> String {
+        let owner = self.text(&self.erasure(of));
+        if name == CONSTRUCTOR { format!("new {owner}") } else { format!("{owner}.{name}") }
+    }
+
+    /// The error for a field, method or nested class, if the real class has or had one of this name.
+    pub fn absent_member(&self, of: &Type, name: &str) -> Option<Message> {
+        let row = self.rows_of(of, name).into_iter().find(|row| row.has(name))?;
+        Some(row.refusal(&self.member_text(of, name), None))
+    }
+
+    /// The error for a call, if the real class has or had a method that takes these arguments. `others` are ours.
+    pub fn absent_call(
+        &self,
+        of: &Type,
+        name: &str,
+        passed: &[Passed<'_>],
+        others: Option<Message>,
+    ) -> Option<Message> {
+        let (row, parameters) = self.absent_overload(of, name, passed)?;
+        Some(row.refusal(&format!("{}({})", self.member_text(of, name), parameters.join(", ")), others))
+    }
+
+    /// The release that removed the method of this call.
+    pub fn removed_in(&self, of: &Type, name: &str, passed: &[Passed<'_>]) -> Option<&'a str> {
+        self.absent_overload(of, name, passed)?.0.release
+    }
+
+    fn absent_overload(&self, of: &Type, name: &str, passed: &[Passed<'_>]) -> Option<(Row<'a>, Vec<&'a str>)> {
+        let fitting = |entry: &'a str| {
+            let list = entry.strip_prefix(name)?.strip_prefix('(')?.strip_suffix(')')?;
+            let parameters: Vec<&str> = list.split_terminator(',').collect();
+            let rest = parameters.last().and_then(|last| last.strip_suffix("..."));
+            let fixed = &parameters[..parameters.len() - usize::from(rest.is_some())];
+            let fits = |(index, one): (usize, &Passed<'_>)| match fixed.get(index) {
+                Some(parameter) => self.fits(one, parameter),
+                None => rest.is_some_and(|rest| self.fits(one, rest) || self.fits(one, &format!("{rest}[]"))),
+            };
+            (passed.len() >= fixed.len() && passed.iter().enumerate().all(fits))
+                .then(|| parameters.iter().filter_map(|parameter| parameter.split('/').next()).collect())
+        };
+        self.rows_of(of, name).into_iter().find_map(|row| Some((row, row.entries().find_map(fitting)?)))
+    }
+
+    /// By erased types, with boxing.
+    fn fits(&self, passed: &Passed<'_>, parameter: &str) -> bool {
+        let (name, arity) = parameter.split_once('/').unwrap_or((parameter, ""));
+        match (passed, primitive_named(name)) {
+            (Passed::Function(arities), _) => arity.parse().is_ok_and(|it| arities.is_empty() || arities.contains(&it)),
+            (Passed::Value(Type::Unknown(_)), _) | (Passed::Value(Type::Null), None) => true,
+            (Passed::Value(of), Some(wanted)) => self
+                .unboxed(of)
+                .is_some_and(|found| self.is_erased_subtype(&Type::Primitive(found), &Type::Primitive(wanted))),
+            (Passed::Value(of), None) => self.is_real_subtype(&self.boxed(of), name),
+        }
+    }
+
+    /// Whether it has a supertype of this simple name on a JVM.
+    pub(super) fn is_real_subtype(&self, of: &Type, name: &str) -> bool {
+        let (is_named, entry) = (|class: &ClassId| &*self.classes[*class].declaration.name == name, format!(":{name}"));
+        match (of, name.strip_suffix("[]")) {
+            (Type::Array(element), Some(name)) => self.is_real_subtype(element, name),
+            (Type::Primitive(_), _) => self.text(of) == name,
+            _ => self.owners(of).iter().any(is_named) || self.absent_member(of, &entry).is_some(),
+        }
+    }
+
+    /// The error for a value that cannot be converted.
+    pub fn incompatible(&self, of: &Type, to: &Type) -> Message {
+        let (found, wanted) = (self.text(of), self.text(to));
+        match self.absent_member(of, &format!(":{}", self.text(&self.erasure(to)))) {
+            Some(_) => message!("java-absent", name = format!("{found} implements {wanted}")),
+            None => message!("java-incompatible", found, wanted),
+        }
+    }
+
+    /// The error for a qualified name that does not resolve.
+    pub(super) fn unknown_qualified(&self, path: &[Name], place: &Place) -> Message {
+        let name = path.join(".");
+        for length in (1..path.len().min(NAME_PARTS_MAX)).rev() {
+            let (owner, member) = (&path[..length], &path[length]);
+            if let Some(of) = self.find_type(owner, place) {
+                return self.unknown_member(&of, member, place);
+            }
+            let package = owner.join(".");
+            let rows = self.rows(&|owner| owner == package && member.starts_with(char::is_uppercase));
+            if let Some(row) = rows.iter().find(|row| row.has(member)).or_else(|| rows.iter().find(|row| row.has("*")))
+            {
+                return row.refusal(&name, None);
+            } else if rows.iter().any(|row| row.release.is_none()) {
+                let message = message!("java-not-in-package", package, name = &**member);
+                return match self.importable(member, place) {
+                    Some(class) => message!("java-write-instead", message, code = self.classes[class].name),
+                    None => self.suggesting_class(message!("java-check-name", message), member, place),
+                };
+            }
+        }
+        foreign_name(&name).unwrap_or_else(|| message!("java-other-library", name))
+    }
+
+    /// The error for the simple name of a real class.
+    pub(super) fn absent_class(&self, name: &str, imports: &[Import]) -> Option<Message> {
+        if !name.starts_with(char::is_uppercase) || name.contains('_') {
+            return None;
+        }
+        let mut rows = self.rows(&|owner| !owner.contains(char::is_uppercase));
+        rows.retain(|row| row.entries.contains(name) && row.has(name));
+        let is_imported =
+            |row: &&Row<'_>| row.owner == "java.lang" || imports.iter().any(|one| one.path.join(".") == row.owner);
+        let is_likely =
+            |row: &&Row<'_>| name.matches(char::is_uppercase).count() > 1 || COMMON_PACKAGES.contains(&row.owner);
+        let row = rows.iter().find(is_imported).or_else(|| rows.iter().find(is_likely))?;
+        Some(row.refusal(&format!("{}.{name}", row.owner), None))
+    }
+}
