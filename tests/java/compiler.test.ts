@@ -48,8 +48,9 @@ describe("a mistake is refused at javac's line, and a gap is named as ours", { c
     .split("\n\n")
     .slice(1)
     .map((text, index) => {
-      const [members, body] = text.startsWith("members: ") ? [text.slice("members: ".length), ""] : ["", text];
-      const source = `${IMPORTS}\nclass Main {\n${members}\npublic static void main(String[] args) {\n${body}\n}\n}\n`;
+      const [, own = "", isMembers, code = ""] = /^(import .*\n)?(members: )?([^]*)/.exec(text) ?? [];
+      const [members, body] = isMembers ? [code, ""] : ["", code];
+      const source = `${own}${IMPORTS}\nclass Main {\n${members}\npublic static void main(String[] args) {\n${body}\n}\n}\n`;
       const line = source.split("\n").findIndex((one) => one.includes(" // ")) + 1;
       const [, valid, message = ""] = / \/\/ (valid: )?(.*)/.exec(text) ?? [];
       return { text, line, valid, message, file: write(`mistake-${index}`, source.replace(/ \/\/ .*/, "")) };

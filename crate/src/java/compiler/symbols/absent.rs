@@ -173,6 +173,14 @@ impl<'a> Symbols<'a> {
         foreign_name(&name).unwrap_or_else(|| message!("java-other-library", name))
     }
 
+    /// The error for a wildcard import of a package of which we have no class, and no list of classes.
+    pub(super) fn absent_package(&self, package: &str) -> Option<Message> {
+        let name = format!("{package}.*");
+        let has_class = self.units.iter().any(|unit| unit.package == package);
+        let is_absent = !has_class && self.rows(&|owner| owner == package).iter().any(|row| row.has("*"));
+        foreign_name(&name).or_else(|| is_absent.then(|| message!("java-absent", name)))
+    }
+
     /// The error for the simple name of a real class.
     pub(super) fn absent_class(&self, name: &str, imports: &[Import]) -> Option<Message> {
         if !name.starts_with(char::is_uppercase) || name.contains('_') {

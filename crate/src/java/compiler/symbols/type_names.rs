@@ -206,7 +206,7 @@ impl Symbols<'_> {
             .find_map(|class| self.absent_member(&Type::raw(class), first))
             .or_else(|| self.absent_class(first, imports))
             .or_else(|| foreign_name(name))
-            .or_else(|| wildcards.find_map(|one| foreign_name(&(one.path.join(".") + ".*"))))
+            .or_else(|| wildcards.find_map(|one| self.absent_package(&one.path.join("."))))
     }
 
     pub(super) fn importable(&self, name: &str, place: &Place) -> Option<ClassId> {

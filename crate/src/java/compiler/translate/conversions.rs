@@ -9,7 +9,6 @@ use crate::java::compiler::emitter::{Code, Step, code};
 use crate::java::compiler::symbols::{MethodId, Type};
 use crate::java::compiler::typing;
 use crate::java::syntax::tree::*;
-use crate::message::message;
 
 impl<'a> Translator<'_, 'a> {
     pub fn assign(&mut self, typed: Typed, to: &Type) -> Checked<Code> {
@@ -23,8 +22,8 @@ impl<'a> Translator<'_, 'a> {
             typed = typed.converted(narrow);
         }
         if !self.inference.is_convertible(self.symbols, &typed.of, &to, true) {
-            let (found, wanted) = (self.symbols.text(&typed.of), self.inference.resolve(self.symbols, &to));
-            return self.error(typed.at, message!("java-incompatible", found, wanted = self.symbols.text(&wanted)));
+            let wanted = self.inference.resolve(self.symbols, &to);
+            return self.error(typed.at, self.symbols.incompatible(&typed.of, &wanted));
         }
         Ok(match (typed.of.primitive(), to.primitive()) {
             (_, Some(primitive)) => self.unbox(typed).converted(primitive),
