@@ -3,6 +3,8 @@ import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
 import org.apache.kafka.clients.consumer.*;
+import org.apache.kafka.clients.producer.*;
+import org.apache.kafka.common.serialization.*;
 
 public class Checks {
     interface Case { Object run() throws Exception; }
@@ -30,6 +32,19 @@ public class Checks {
     }
     /** The broker applies a change shortly after the controller has confirmed it. */
     static void until(Callable<Boolean> condition) throws Exception { while (!condition.call()) Thread.sleep(20); }
+    static Producer<String, String> textProducer(Object... pairs) {
+        return new KafkaProducer<>(config(pairs), new StringSerializer(), new StringSerializer());
+    }
+    static Consumer<String, String> textConsumer(Object... pairs) {
+        Map<String, Object> config = config(pairs);
+        config.putIfAbsent("auto.offset.reset", "earliest");
+        return new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+    }
+    static void produce(String topic, int count) {
+        try (var producer = textProducer()) {
+            for (int i = 0; i < count; i++) producer.send(new ProducerRecord<>(topic, "v" + i));
+        }
+    }
     static <V> List<ConsumerRecord<String, V>> read(Consumer<String, V> consumer, int count) {
         List<ConsumerRecord<String, V>> records = new ArrayList<>();
         while (records.size() < count) consumer.poll(Duration.ofMillis(100)).forEach(records::add);

@@ -21,10 +21,20 @@ const NEW_PRODUCER: &str = "new KafkaProducer<String, String>(Map.<String, Objec
                             \"linger.ms\", \"500\"), new StringSerializer(), new StringSerializer())";
 
 /// The exit code, standard output and standard error.
-fn run(arguments: &[&str]) -> (i32, String, String) {
+fn run_with_log(arguments: &[&str]) -> (i32, String, String) {
     let output = steplog(&[&["run"], arguments].concat());
     let text = |bytes| String::from_utf8(bytes).unwrap();
     (output.status.code().expect("no signal"), text(output.stdout), text(output.stderr))
+}
+
+/// The same without the clients' log.
+fn run(arguments: &[&str]) -> (i32, String, String) {
+    let (code, stdout, stderr) = run_with_log(arguments);
+    (code, stdout, stderr.split_inclusive('\n').filter(|line| !is_client_log(line)).collect())
+}
+
+fn is_client_log(line: &str) -> bool {
+    ["INFO", "WARN"].iter().any(|level| line.contains(&format!("] {level} org.apache.kafka.clients.")))
 }
 
 fn ended(code: i32, stdout: &str, stderr: &str) -> (i32, String, String) {
@@ -129,7 +139,61 @@ fn records_that_are_unsent_when_main_returns_are_lost() {
         r#"var producer = {NEW_PRODUCER}; producer.send(new ProducerRecord<>("orders", "first")).get();
            producer.send(new ProducerRecord<>("orders", "second"));"#
     );
-    assert_eq!(run(&[&files.main("A", &body), CONSUMER, "--until", "10s"]).1, "received first\nclosed\n");
+    let (_, stdout, stderr) = run(&[&files.main("A", &body), CONSUMER, "--until", "10s"]);
+    assert_eq!(stdout, "received first\nclosed\n");
+    assert!(
+        stderr.contains("1 record for `orders` unacknowledged: `second`\n") && stderr.contains("flush()"),
+        "{stderr}"
+    );
+}
+
+#[test]
+fn the_clients_log_kafkas_lines() {
+    let varying = regex_lite::Regex::new(r"[0-9a-f]{8}-[0-9a-f-]{27}|[\w.-]+:\d+ \(id|correlation id \d+").unwrap();
+    let kafkas = varying.replace_all(include_str!("../java/on-kafka/ClientLog.out"), "…");
+    let (code, _, log) = run_with_log(&["tests/java/on-kafka/ClientLog.java", "tests/java/Checks.java"]);
+    let log = varying.replace_all(&log, "…");
+    let absent_from = |log: &str, line: &str| log.lines().all(|other| other != line);
+    assert_eq!((code, Vec::from_iter(log.lines().filter(|line| absent_from(&kafkas, line)))), (0, vec![]));
+    let wanted = regex_lite::Regex::new(
+        "expired. This|assigned partitions:? \\[|Successfully joined|etting offset|no committed|retrying|\\{logged=|not supported",
+    );
+    let wanted = wanted.unwrap();
+    assert_eq!(kafkas.lines().find(|line| wanted.is_match(line) && absent_from(&log, line)), None);
+}
+
+#[test]
+fn the_log_level_applies_to_the_clients() {
+    let files = Files::new();
+    for (level, has_warning) in [("warn", true), ("error", false)] {
+        let text = format!(
+            r#"System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "{level}");
+            var own = new KafkaConsumer<>(props); own.subscribe(List.of("t")); own.poll(Duration.ofSeconds(9));"#
+        );
+        let (code, _, log) = run_with_log(&[&files.write("A.java", text)]);
+        assert_eq!((code, log.contains(" WARN "), log.contains(" INFO ")), (0, has_warning, false), "{log}");
+    }
+}
+
+#[test]
+fn ways_of_sending_rank_as_on_kafka() {
+    let (_, stdout, stderr) = run(&["tests/java/on-kafka/SendTimes.java", "tests/java/Checks.java"]);
+    assert_eq!(stdout, include_str!("../java/on-kafka/SendTimes.out"));
+    assert!(stderr.contains("is modelled"), "{stderr}");
+}
+
+#[test]
+fn a_login_is_ignored_except_on_an_existing_cluster() {
+    let files = Files::new();
+    let text = r#"props.put("security.protocol", "sasl_ssl");
+        props.put("sasl.client.callback.handler.class", "com.example.Handler");
+        System.out.print(producer.send(new ProducerRecord<>("t", "v")).get());"#;
+    let program = files.write("A.java", text);
+    let (code, stdout, stderr) = run(&[&program]);
+    assert!((code, stdout.as_str()) == (0, "t-0@0") && stderr.contains("SASL settings were ignored"), "{stderr}");
+    let (broker, program) = (Broker::start(&["--memory"]), files.write("B.java", text.replace("sasl.client", "other")));
+    let (code, _, stderr) = run(&[&program, "--bootstrap", &broker.address]);
+    assert!(code == 1 && stderr.contains("security.protocol=sasl_ssl") && !stderr.contains("ignored"), "{stderr}");
 }
 
 #[test]

@@ -2,7 +2,6 @@ package java.util.concurrent;
 
 import java.util.*;
 import java.util.function.*;
-import steplog.Threads;
 
 public class CompletableFuture<T> extends Outcome<T> implements CompletionStage<T> {
     /** Each runs once this is done, and returns the future that it may have completed. */
@@ -47,7 +46,7 @@ public class CompletableFuture<T> extends Outcome<T> implements CompletionStage<
     public boolean isCompletedExceptionally() { return failure != null; }
     public T getNow(T ifPending) { return isSettled ? join() : ifPending; }
     public T join() {
-        Threads.awaitUninterruptibly(() -> isSettled, -1);
+        waiters.awaitUninterruptibly(() -> isSettled, -1);
         if (failure != null) throw isCancelled() ? (CancellationException) failure : wrap(failure);
         return result;
     }

@@ -24,7 +24,15 @@ public interface ExecutorService extends Executor {
         List<Future<T>> futures = new ArrayList<>();
         try {
             for (Callable<T> task : tasks) futures.add(submit(task));
-            Threads.await(() -> futures.stream().allMatch(Future::isDone), unit.limit(timeout));
+            long start = Vm.nanoTime();
+            for (Future<T> future : futures) {
+                try {
+                    future.get(unit.limit(timeout) - (Vm.nanoTime() - start), TimeUnit.NANOSECONDS);
+                } catch (ExecutionException | CancellationException keptInTheFuture) {
+                } catch (TimeoutException e) {
+                    break;
+                }
+            }
             return futures;
         } finally {
             for (Future<T> future : futures) future.cancel(true);

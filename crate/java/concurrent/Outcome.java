@@ -1,19 +1,20 @@
 package java.util.concurrent;
 
-import steplog.Threads;
+import steplog.WaitSet;
 
 abstract class Outcome<V> implements Future<V> {
+    final WaitSet waiters = new WaitSet();
     boolean isSettled;
     V result;
     Throwable failure;
 
     public boolean isDone() { return isSettled; }
     public V get() throws InterruptedException, ExecutionException {
-        Threads.await(() -> isSettled, -1);
+        waiters.await(() -> isSettled, -1);
         return report();
     }
     public V get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-        if (!Threads.await(() -> isSettled, unit.limit(timeout))) throw new TimeoutException();
+        if (!waiters.await(() -> isSettled, unit.limit(timeout))) throw new TimeoutException();
         return report();
     }
     Throwable reportedCause() { return failure; }
@@ -29,7 +30,7 @@ abstract class Outcome<V> implements Future<V> {
         if (isSettled) return false;
         this.result = result;
         this.failure = failure;
-        Threads.signal();
+        waiters.signalAll();
         return isSettled = true;
     }
 }

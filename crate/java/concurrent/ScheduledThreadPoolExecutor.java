@@ -60,18 +60,32 @@ public class ScheduledThreadPoolExecutor extends ThreadPoolExecutor implements S
         final PriorityQueue<Runnable> heap = new PriorityQueue<>(Comparator
             .<Runnable>comparingLong(e -> ((Task<?>) e).due).thenComparingLong(e -> ((Task<?>) e).sequence));
         long offers;
+        /** One worker waits until this task is due, and the others until they are needed. */
+        Task<?> watched;
 
         public int size() { return heap.size(); }
         public Runnable peek() { return heap.peek(); }
         public Runnable poll() { return heap.poll(); }
         public Iterator<Runnable> iterator() { return heap.iterator(); }
-        public boolean offer(Runnable e) { ((Task<?>) e).sequence = offers++; Threads.signal(); return heap.add(e); }
+        public boolean offer(Runnable e) {
+            ((Task<?>) e).sequence = offers++;
+            heap.add(e);
+            signalIfUnwatched();
+            return true;
+        }
         /** Null if another task has become the first, upon which the worker calls it again. */
         Runnable receive(long nanos) throws InterruptedException {
-            Task<?> first = (Task<?>) peek();
-            long wait = first == null ? nanos : Math.max(0, first.getDelay(TimeUnit.NANOSECONDS));
-            Turnstile.await(() -> peek() != first, wait);
-            return first != null && peek() == first && first.due <= Vm.nanoTime() ? poll() : null;
+            if (!receivers.awaitUnlessInterrupted(() -> isUnwatched(), nanos)) return null;
+            Task<?> first = watched = (Task<?>) peek();
+            try {
+                receivers.await(() -> peek() != first, Math.max(0, first.getDelay(TimeUnit.NANOSECONDS)));
+                return peek() == first && first.due <= Vm.nanoTime() ? poll() : null;
+            } finally {
+                if (watched == first) watched = null;
+                signalIfUnwatched();
+            }
         }
+        boolean isUnwatched() { return peek() != null && peek() != watched; }
+        void signalIfUnwatched() { if (isUnwatched()) receivers.signal(); }
     }
 }

@@ -1,7 +1,5 @@
 package java.util.concurrent;
 
-import steplog.Threads;
-
 public class Semaphore {
     private final Turnstile turnstile;
     private int permits;
@@ -21,7 +19,7 @@ public class Semaphore {
         return turnstile.pass(() -> has(n), unit.limit(timeout)) && tryAcquire(n);
     }
     public void release() { release(1); }
-    public void release(int n) { has(n); permits += n; Threads.signal(); }
+    public void release(int n) { has(n); permits += n; turnstile.signal(); }
     public int availablePermits() { return permits; }
     public String toString() { return super.toString() + "[Permits = " + permits + "]"; }
     private boolean has(int n) { if (n < 0) throw new IllegalArgumentException(); return permits >= n; }

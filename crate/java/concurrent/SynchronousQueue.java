@@ -1,10 +1,13 @@
 package java.util.concurrent;
 
 import java.util.*;
+import steplog.WaitSet;
 
 public class SynchronousQueue<E> extends BoundedQueue<E> {
-    /** All give or all receive. A receiver's key is null, and the value is set once it has a partner. */
-    private final LinkedList<KeyValue<E, E>> waiting = new LinkedList<>();
+    /** A receiver has no `offered`. `exchanged` is set once it has a partner. */
+    private static final class Party<E> { E offered, exchanged; final WaitSet thread = new WaitSet(); }
+    /** All give or all receive. */
+    private final LinkedList<Party<E>> waiting = new LinkedList<>();
     private boolean isFair;
 
     public SynchronousQueue() { super(1); capacity = 0; }
@@ -18,15 +21,20 @@ public class SynchronousQueue<E> extends BoundedQueue<E> {
         return e != null ? e : awaitPartner(null, nanos);
     }
     private E match(E e) {
-        if (waiting.isEmpty() || (waiting.peek().key == null) == (e == null)) return null;
-        KeyValue<E, E> partner = isFair ? waiting.removeFirst() : waiting.removeLast();
-        steplog.Threads.signal();
-        return partner.value = e != null ? e : partner.key;
+        if (waiting.isEmpty() || (waiting.peek().offered == null) == (e == null)) return null;
+        Party<E> partner = isFair ? waiting.removeFirst() : waiting.removeLast();
+        partner.thread.signal();
+        return partner.exchanged = e != null ? e : partner.offered;
     }
     private E awaitPartner(E e, long nanos) throws InterruptedException {
-        KeyValue<E, E> own = new KeyValue<>(e, null);
+        Party<E> own = new Party<>();
+        own.offered = e;
         waiting.add(own);
-        try { Turnstile.await(() -> own.value != null, nanos); } finally { waiting.removeIf(other -> other == own); }
-        return own.value;
+        try {
+            own.thread.awaitUnlessInterrupted(() -> own.exchanged != null, nanos);
+        } finally {
+            if (own.exchanged == null) waiting.remove(own);
+        }
+        return own.exchanged;
     }
 }

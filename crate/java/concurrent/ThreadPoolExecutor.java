@@ -9,7 +9,7 @@ public class ThreadPoolExecutor implements ExecutorService {
     private final BlockingQueue<Runnable> workQueue;
     private final ThreadFactory threadFactory;
     private RejectedExecutionHandler rejectionHandler;
-    private final ArrayList<Thread> workers = new ArrayList<>(), idleWorkers = new ArrayList<>();
+    private final Set<Thread> workers = new LinkedHashSet<>(), idleWorkers = new LinkedHashSet<>();
     /** It includes a worker whose thread the factory is still creating. */
     private int workerCount;
     private long completedCount;
@@ -39,6 +39,8 @@ public class ThreadPoolExecutor implements ExecutorService {
         if (!isShutDown && addWorker(task, coreSize)) return;
         if (!isShutDown && workQueue.offer(task)) addWorker(null, 1);
         else if (isShutDown || !addWorker(task, maxSize)) rejectTask(task);
+        // On a JVM, workers finish short tasks while a thread starts, which keeps a cached pool small.
+        else Thread.yield();
     }
     public void shutdown() { isShutDown = true; wakeIdleWorkers(); }
     public List<Runnable> shutdownNow() {
@@ -99,7 +101,9 @@ public class ThreadPoolExecutor implements ExecutorService {
             workers.remove(Thread.currentThread());
             workerCount--;
             if (task != null && !isDrained()) addWorker(null, maxSize);
-            if (isDrained()) wakeIdleWorkers();
+            // Each worker that ends wakes the next.
+            if (isDrained() && !idleWorkers.isEmpty()) idleWorkers.iterator().next().interrupt();
+            if (workerCount == 0) Threads.signal();
         }
     }
     private boolean isDrained() { return isStopped || isShutDown && workQueue.isEmpty(); }

@@ -15,7 +15,6 @@ public class Thread implements Runnable {
     private State blockedAs = State.RUNNABLE;
     private UncaughtExceptionHandler handler;
     private Map<Object, Object> locals;
-    private Thread nextWaiting;
 
     public enum State { NEW, RUNNABLE, BLOCKED, WAITING, TIMED_WAITING, TERMINATED }
     public interface UncaughtExceptionHandler { void uncaughtException(Thread thread, Throwable thrown); }

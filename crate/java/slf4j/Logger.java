@@ -2,6 +2,7 @@
 package org.slf4j;
 
 import java.util.*;
+import steplog.LogLevels;
 
 // As in slf4j-simple, a single argument is followed by a null, which a second placeholder prints.
 public final class Logger {
@@ -44,7 +45,7 @@ public final class Logger {
         if (level < LoggerFactory.THRESHOLD) return;
         int count = args == null ? 0 : args.length, done = 0;
         if (count > 0 && args[count - 1] instanceof Throwable) thrown = (Throwable) args[--count];
-        String text = "[" + Thread.currentThread().getName() + "] " + LoggerFactory.LEVELS[level] + " " + name + " - ";
+        String text = "[" + Thread.currentThread().getName() + "] " + LogLevels.NAMES[level] + " " + name + " - ";
         format = String.valueOf(format);
         for (int used = 0; used < count && format.indexOf("{}", done) >= 0; ) {
             int at = format.indexOf("{}", done);

@@ -1,20 +1,19 @@
 package org.slf4j;
 
 import java.util.*;
-import steplog.Vm;
+import steplog.*;
 
 public final class LoggerFactory {
     private static final Map<String, Logger> LOGGERS = new HashMap<>();
-    static final String[] LEVELS = {"TRACE", "DEBUG", "INFO", "WARN", "ERROR", "OFF"};
-    static final int THRESHOLD = threshold("org.slf4j.simpleLogger.defaultLogLevel");
+    static final int THRESHOLD = threshold();
 
     private LoggerFactory() {}
-    private static int threshold(String property) {
+    private static int threshold() {
         for (String key : System.Own.PROPERTIES.keySet()) {
-            if (key.startsWith("org.slf4j.") && !key.equals(property)) Vm.unsupported("the system property " + key);
+            boolean isSetting = key.startsWith("org.slf4j.");
+            if (isSetting && !key.equals(LogLevels.PROPERTY)) Vm.unsupported("the system property " + key);
         }
-        for (int i = 0; i < LEVELS.length; i++) if (LEVELS[i].equalsIgnoreCase(System.getProperty(property))) return i;
-        return 2;
+        return LogLevels.threshold();
     }
     public static Logger getLogger(Class<?> type) { return getLogger(type.getName()); }
     public static Logger getLogger(String name) { return LOGGERS.computeIfAbsent(name, key -> new Logger(key)); }

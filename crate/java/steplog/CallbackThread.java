@@ -7,7 +7,7 @@ public final class CallbackThread implements Runnable {
     final Thread thread;
     private final Channel channel;
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    private boolean stopping;
+    private boolean stopping, isNetworkSuspended;
 
     CallbackThread(String name, Channel channel) {
         this.channel = channel;
@@ -26,10 +26,13 @@ public final class CallbackThread implements Runnable {
         execute(() -> { reached[0] = true; Threads.signal(); });
         Threads.await(() -> reached[0], -1);
     }
+    /** Kafka's thread does no I/O while it runs the application's code. This lasts until there are no more tasks. */
+    void suspendNetwork() { if (!isNetworkSuspended) channel.post("suspendNetwork", isNetworkSuspended = true); }
     public void run() {
         while (!stopping || !tasks.isEmpty()) {
             channel.awaitUninterruptibly(() -> !tasks.isEmpty());
             tasks.poll().run();
+            if (isNetworkSuspended && tasks.isEmpty()) channel.post("suspendNetwork", isNetworkSuspended = false);
         }
     }
 }

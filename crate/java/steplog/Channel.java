@@ -12,12 +12,26 @@ public final class Channel {
     static native Object[] knownKeys(String kind);
     static native Object[] fixedSettings();
     static native Object[] validate(String kind, Object[] config);
+    /** Whether a client may connect without its SSL and SASL settings. If so, the reader is told. */
+    static native boolean ignoresSecurity();
+    private static native void setDeserializers(long client, String keyClass, String valueClass);
+    private static native void watchLog(long client, int threshold, String context, String ownThread);
+    private static native void setApplicationThread(long client, String name);
     private static native long create(String kind, Object[] config);
     private static native long order(long client, Object timeoutMs, String command, Object[] arguments);
     /** The call, kind and value of the next reply. After null, the next reply wakes this thread. */
     private static native Object[] take(long client);
 
     Channel(String kind, Object[] config) { client = create(kind, config); }
+
+    /** The run prints the client's log, also while every thread of the program is busy. */
+    void startLog(String context, String ownThread) { watchLog(client, LogLevels.threshold(), context, ownThread); }
+    void logCallsAs(Thread thread) { setApplicationThread(client, thread.getName()); }
+    /** For the page's sample records. */
+    void reportDeserializers(Object forKey, Object forValue) {
+        setDeserializers(client, forKey.getClass().getName(), forValue.getClass().getName());
+    }
+    int pendingCalls() { return calls.size(); }
 
     /** For a command without a reply. */
     void post(String command, Object... arguments) { order(client, null, command, arguments); }

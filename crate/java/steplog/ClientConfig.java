@@ -28,15 +28,21 @@ public final class ClientConfig {
         if (fixed.length > 0) read(pluginKeys);
     }
     private void read(String[] pluginKeys) {
+        boolean ignoresSecurity = originals.get("security.protocol") instanceof String protocol
+            && protocol.trim().toUpperCase().matches("SSL|SASL_SSL|SASL_PLAINTEXT") && Channel.ignoresSecurity();
         for (Object key : Channel.knownKeys(kind)) {
             String name = (String) Wire.at(key, 0);
             unknown.remove(name);
+            if (ignoresSecurity && name.matches("(security|sasl|ssl)[.].*")) continue;
             if (originals.get(name) == null) {
                 boolean isOptional = Wire.at(key, 2) == null && !name.equals("bootstrap.servers");
                 if (originals.containsKey(name) && !isOptional) Vm.unsupported("null as the value of " + name);
                 continue;
             }
             Object value = parse(name, (String) Wire.at(key, 1), originals.get(name));
+            if (value instanceof List<?> items && items.contains("")) {
+                throw new ConfigException("Configuration '" + name + "' values must not be empty.");
+            }
             if (Arrays.asList(pluginKeys).contains(name)) parsed.put(name, value);
             else forwarded.put(name, text(value));
         }

@@ -8,8 +8,9 @@ public final class Monitor {
     private Thread owner;
     private int depth, users;
     private Waiter waiters;
+    private final WaitSet entering = new WaitSet();
 
-    private static final class Waiter { Waiter next; boolean done; }
+    private static final class Waiter { Waiter next; boolean done; final WaitSet thread = new WaitSet(); }
 
     static Monitor find(Object object) {
         if (object == null) throw new NullPointerException();
@@ -29,11 +30,11 @@ public final class Monitor {
     void enter() { if (owner == Vm.currentThread()) depth++; else { users++; acquire(1); } }
     void exit() { if (--depth == 0) { release(); users--; } }
     private void acquire(int depth) {
-        if (owner != null) Threads.block(() -> owner == null, -1, false, true);
+        if (owner != null) entering.block(() -> owner == null, -1, false, true);
         owner = Vm.currentThread();
         this.depth = depth;
     }
-    private void release() { owner = null; if (users > 1) Threads.signal(); }
+    private void release() { owner = null; entering.signal(); }
     void await(long timeoutNanos) throws InterruptedException {
         Waiter self = new Waiter();
         while (waiters != null && waiters.done) waiters = waiters.next;
@@ -42,16 +43,16 @@ public final class Monitor {
         if (last == null) waiters = self; else last.next = self;
         int held = depth;
         release();
-        boolean notified = Threads.block(() -> self.done, timeoutNanos, true, false);
+        boolean notified = self.thread.block(() -> self.done, timeoutNanos, true, false);
         self.done = true;
         acquire(held);
         if (!notified && Thread.interrupted()) throw new InterruptedException();
     }
-    /** The waiters run after `release`, which signals. */
     void wake(boolean all) {
         for (boolean woken = false; waiters != null && (all || !woken); waiters = waiters.next) {
             woken = !waiters.done;
             waiters.done = true;
+            waiters.thread.signal();
         }
     }
 }

@@ -75,6 +75,10 @@ public final class Vm {
     /** As LockSupport: it may return early, and an earlier unpark ends it. Negative for no timeout; 0 yields. */
     public static native void park(long nanos);
     public static native void unpark(int thread);
+    /** A hot thread has the speed of code that a JVM has compiled. Returns the previous value. */
+    public static native boolean setHot(boolean isHot);
+    /** Computes for this long, at any speed. */
+    public static native void spend(int nanos);
     /** Ends every thread. */
     public static native void halt(int exitCode);
     /** The program's own frames of this thread, innermost first, each as class, method, file and line number. */

@@ -61,3 +61,25 @@ run-mode-no-executable = cannot find the steplog executable: { $error }
 runner-java-exit = the program exited with status { $code }
 run-mode-java-topics-exist = the cluster already has { $topics }. An experiment with Java uses its topics' own names, so delete them or use another cluster
 run-mode-plain-topics-left = topics left on the cluster: { $topics }
+
+## What a Java program has done
+
+activity-records = { $count ->
+    [one] { $count } record
+   *[other] { $count } records
+    }
+activity-sent = Sent { $records } to `{ $subject }`
+activity-send-failed = Failed to send { $records } to `{ $subject }`
+activity-received = Received { $records } from `{ $subject }`
+activity-succeeded = `{ $subject }` succeeded
+activity-failed = `{ $subject }` failed
+activity-abandoned = Exited without waiting for the result of `{ $subject }`
+activity-committed = The group `{ $group }` has now committed { $offsets }
+activity-no-commit = The group `{ $group }` has no committed offsets.
+activity-empty-polls = `poll` returned no records. Joining a group can take seconds, so call it in a loop.
+activity-no-poll = Its consumer completed no `poll`, so it read nothing.
+activity-none = It printed nothing, and sent and received no records.
+activity-unsent = It exited with { $records } for `{ $subject }` unacknowledged
+activity-unsent-advice = Records that were still in the producer's buffer are lost, as on a JVM. Call `close()` or `flush()` before the program ends.
+activity-security-ignored = Its SSL and SASL settings were ignored, because it connects to steplog's cluster, which needs no login.
+activity-times-modelled = The time that sends take is modelled. It shows which setting is faster, not how fast Kafka is.

@@ -84,6 +84,17 @@ report-needs-drain = it needs the log's records; add a consumer whose program ca
 report-no-sends = no send was measured
 report-did-not-happen = it uses something that did not happen, such as the first of an empty list
 replay-diverged = the replay of branch { $branch } differs from its first run before event { $event }
+stall-blocked = { $why } The call blocks for up to { $ms } ms (`max.block.ms`), and then fails.
+stall-topic = The topic `{ $topic }` does not exist, and the broker has not created it. Create it, or check its name.
+stall-partition = The topic `{ $topic }` has no partition { $partition }: its last is { $last }. Add partitions, or send to another one.
+stall-metadata = No broker has returned the metadata of `{ $topic }`. Check that one is running.
+stall-buffer = The producer's `buffer.memory` is full of unacknowledged records.
+stall-callback = A callback is blocking the producer's only I/O thread, which sends nothing and fetches no metadata until it returns. Do that work in another thread.
+stall-linger = The producer waits up to { $ms } ms (`linger.ms`) for its batch to fill. `flush()` sends it at once.
+stall-unacknowledged = Records for `{ $partition }` are not acknowledged: { $why }. The producer tries for up to { $ms } ms (`delivery.timeout.ms`).
+stall-no-response = no leader has responded
+stall-error = the last error was { $error }
+
 idle-no-topic = No topic matches its subscription yet. Run a producer.
 idle-no-records = There are no records in { $topics } yet. Run a producer, or check the topic's name.
 idle-joining = It is waiting for the group `{ $group }` to assign partitions. If a member has ended without `close()`, that takes until its session times out.

@@ -53,3 +53,22 @@ run-mode-no-executable = 找不到 steplog 可执行文件：{ $error }
 runner-java-exit = 程序以状态 { $code } 退出
 run-mode-java-topics-exist = 集群中已有 { $topics }。含 Java 程序的实验使用 topic 的原名，请先删除它们，或换一个集群
 run-mode-plain-topics-left = 集群中遗留的 topic：{ $topics }
+
+## What a Java program has done
+
+activity-records = { $count } 条消息
+activity-sent = 向 `{ $subject }` 发送了 { $records }
+activity-send-failed = 发往 `{ $subject }` 的 { $records }发送失败
+activity-received = 从 `{ $subject }` 收到了 { $records }
+activity-succeeded = `{ $subject }` 成功
+activity-failed = `{ $subject }` 失败
+activity-abandoned = 没有等到 `{ $subject }` 的结果就退出了
+activity-committed = 消费组 `{ $group }` 当前的位移：{ $offsets }
+activity-no-commit = 消费组 `{ $group }` 没有已提交的位移。
+activity-empty-polls = `poll` 没有返回消息。加入消费组可能需要几秒，请在循环中调用它。
+activity-no-poll = 消费者没有完成任何一次 `poll`，所以没有读取消息。
+activity-none = 没有输出，也没有发送或收到消息。
+activity-unsent = 程序退出时，发往 `{ $subject }` 的 { $records }还没有得到确认
+activity-unsent-advice = 仍在生产者缓冲区中的消息会丢失，在 JVM 上也是如此。请在程序结束前调用 `close()` 或 `flush()`。
+activity-security-ignored = 已忽略 SSL 和 SASL 配置：程序连接的是 steplog 的集群，不需要认证。
+activity-times-modelled = 发送耗时来自模型：可以比较哪种配置更快，但不代表 Kafka 的实际性能。

@@ -81,6 +81,17 @@ report-needs-drain = 它需要日志中的消息；请添加一个消费者，�
 report-no-sends = 没有统计到任何发送
 report-did-not-happen = 它用到了不存在的结果，例如空列表的第一项
 replay-diverged = 分支 { $branch } 的重放在事件 { $event } 之前与首次运行不一致
+stall-blocked = { $why }这次调用最多阻塞 { $ms } ms（`max.block.ms`），然后失败。
+stall-topic = topic `{ $topic }` 不存在，broker 也没有自动创建它。请创建它，或检查名称。
+stall-partition = topic `{ $topic }` 没有分区 { $partition }，最大的分区号是 { $last }。请增加分区，或发送到其他分区。
+stall-metadata = 没有 broker 返回 `{ $topic }` 的元数据。请确认有 broker 在运行。
+stall-buffer = 生产者的 `buffer.memory` 已被未确认的消息占满。
+stall-callback = 回调阻塞了生产者唯一的 I/O 线程。回调返回之前，生产者无法发送消息，也无法获取元数据。请把这些工作交给其他线程。
+stall-linger = 生产者最多等待 { $ms } ms（`linger.ms`）来填满批次。调用 `flush()` 会立即发送。
+stall-unacknowledged = 发往 `{ $partition }` 的消息还没有得到确认：{ $why }。生产者最多尝试 { $ms } ms（`delivery.timeout.ms`）。
+stall-no-response = 没有收到 leader 的响应
+stall-error = 最近的错误是 { $error }
+
 idle-no-topic = 还没有 topic 与它的订阅匹配。请先运行生产者。
 idle-no-records = { $topics } 中还没有消息。请先运行生产者，或检查 topic 名称。
 idle-joining = 正在等待消费组 `{ $group }` 分配分区。如果有成员没有调用 `close()` 就结束了，要等到它的会话超时。

@@ -41,6 +41,7 @@ pub(super) fn drive(client: &mut dyn Driven, input: Input, outbox: &mut Outbox<'
     let mut first = true;
     // Terminates because each iteration that makes progress consumes pending work.
     while !client.is_closed() {
+        client.network().handle_unread(&mut done, outbox);
         let mut acted = !done.is_empty();
         for completion in std::mem::take(&mut done) {
             client.complete(completion, outbox);

@@ -16,6 +16,7 @@ mod drive;
 pub(crate) mod exceptions;
 mod group_offsets;
 pub(crate) mod java_hash;
+mod logger;
 mod metadata;
 mod network;
 mod outbox;
@@ -31,13 +32,14 @@ use self::producer::Producer;
 use self::raw::Raw;
 #[cfg(doc)]
 use crate::node::Reply;
-use crate::node::{At, Command, Effect, Input, Instant, Node, Rng};
+use crate::node::{At, CallId, Command, Effect, ExtendedCommand, Input, Instant, Node, Rng};
 use crate::ordered::BTreeMap;
 
 pub(crate) use self::consumer::{ConsumerState, decode_assignment};
 pub use self::plugins::{
     Console, ConsumerInterceptor, ConsumerPlugins, Partitioner, Partitions, ProducerInterceptor, ProducerPlugins,
 };
+pub(crate) use self::producer::Stall;
 pub use self::producer::{RoundRobinPartitioner, murmur2, partition_for_key};
 pub use config::{
     AdminConfig, ConfigError, ConsumerConfig, ConsumerSettings, ProducerConfig, ProducerSettings, ShareConsumerSettings,
@@ -50,6 +52,7 @@ pub(crate) const POLL_TIMEOUT_REASON: &str = "consumer poll timeout has expired.
 #[derive(Debug, Clone)]
 pub struct Client {
     kind: Kind,
+    log_watcher: Option<CallId>,
 }
 
 #[derive(Debug, Clone)]
@@ -62,6 +65,10 @@ enum Kind {
 }
 
 impl Client {
+    fn new(kind: Kind) -> Client {
+        Client { kind, log_watcher: None }
+    }
+
     /// A producer. `name` is the client id unless `client.id` is set. `seed` determines backoff jitter and the choice
     /// of partitions.
     pub fn producer(name: &str, config: ProducerConfig, seed: u64) -> Client {
@@ -76,7 +83,7 @@ impl Client {
     /// A producer that is transactional if the settings have a `transactional.id`.
     pub fn producer_from(name: &str, settings: ProducerSettings, plugins: ProducerPlugins, seed: u64) -> Client {
         let client_id = client_id(name, &settings.producer.connection.client_id);
-        Client { kind: Kind::Producer(Box::new(Producer::new(client_id, settings, plugins, &Rng::new(seed)))) }
+        Client::new(Kind::Producer(Box::new(Producer::new(client_id, settings, plugins, &Rng::new(seed)))))
     }
 
     /// A consumer that uses manual partition assignment.
@@ -93,30 +100,35 @@ impl Client {
     /// member id is derived from `name` and `seed`, so give each instance its own seed.
     pub fn consumer_from(name: &str, settings: ConsumerSettings, plugins: ConsumerPlugins, seed: u64) -> Client {
         let client_id = client_id(name, &settings.consumer.connection.client_id);
-        Client { kind: Kind::Consumer(Box::new(Consumer::new(name, client_id, settings, plugins, &Rng::new(seed)))) }
+        Client::new(Kind::Consumer(Box::new(Consumer::new(name, client_id, settings, plugins, &Rng::new(seed)))))
     }
 
     /// A member of a share group. The member id is derived from `name` and `seed`, so give each instance its own seed.
     pub fn share_consumer(name: &str, settings: ShareConsumerSettings, seed: u64) -> Client {
         let client_id = client_id(name, &settings.consumer.connection.client_id);
-        Client { kind: Kind::ShareConsumer(Box::new(ShareConsumer::new(name, client_id, settings, &Rng::new(seed)))) }
+        Client::new(Kind::ShareConsumer(Box::new(ShareConsumer::new(name, client_id, settings, &Rng::new(seed)))))
     }
 
     /// An admin client.
     pub fn admin(name: &str, config: AdminConfig, seed: u64) -> Client {
         let client_id = client_id(name, &config.connection.client_id);
-        Client { kind: Kind::Admin(Box::new(AdminClient::new(client_id, &config, &Rng::new(seed)))) }
+        Client::new(Kind::Admin(Box::new(AdminClient::new(client_id, &config, &Rng::new(seed)))))
     }
 
     /// A client that sends Produce requests exactly as specified. It accepts the admin client's configs.
     pub fn raw(name: &str, config: AdminConfig) -> Client {
         let client_id = client_id(name, &config.connection.client_id);
-        Client { kind: Kind::Raw(Box::new(Raw::new(client_id, config))) }
+        Client::new(Kind::Raw(Box::new(Raw::new(client_id, config))))
     }
 
     /// `None` for any other kind of client.
     pub(crate) fn consumer_state(&self) -> Option<ConsumerState> {
         if let Kind::Consumer(consumer) = &self.kind { Some(consumer.state()) } else { None }
+    }
+
+    /// `None` unless it is a producer whose sends make no progress.
+    pub(crate) fn stall(&self, now: Instant) -> Option<Stall<'_>> {
+        if let Kind::Producer(producer) = &self.kind { producer.stall((now.0 / 1000).cast_signed()) } else { None }
     }
 
     /// Applies new configs ([`Command::Configure`]). Pending work, connections and metadata are kept.
@@ -143,9 +155,12 @@ impl Node for Client {
                 let _ = self.configure(&keys);
                 Input::Tick
             }
+            Input::Command(call, Command::Extended(ExtendedCommand::WatchLog)) => return self.log_watcher = Some(call),
             input => input,
         };
         let mut outbox = Outbox::new(at, out);
+        outbox.log_watcher = self.log_watcher;
+        outbox.is_in_application_thread = matches!(&self.kind, Kind::Consumer(it) if it.handles_in_call(&input));
         match &mut self.kind {
             Kind::Producer(producer) => drive::drive(&mut **producer, input, &mut outbox),
             Kind::Consumer(consumer) => drive::drive(&mut **consumer, input, &mut outbox),

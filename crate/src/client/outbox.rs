@@ -5,12 +5,16 @@ use crate::node::{At, CallId, Causes, Effect, EffectKind, EventId, Note, Reply};
 /// The time and the effects of one `handle` call.
 pub(super) struct Outbox<'a> {
     pub at: At,
+    /// The call that receives the log.
+    pub log_watcher: Option<CallId>,
+    /// Whether Kafka's client would handle this input inside a call of the application.
+    pub is_in_application_thread: bool,
     out: &'a mut Vec<Effect>,
 }
 
 impl<'a> Outbox<'a> {
     pub fn new(at: At, out: &'a mut Vec<Effect>) -> Outbox<'a> {
-        Outbox { at, out }
+        Outbox { at, log_watcher: None, is_in_application_thread: false, out }
     }
 
     /// The monotonic clock in milliseconds, the resolution of Kafka's clients.

@@ -16,7 +16,7 @@ use crate::lab::{Lab, RUN_MAX};
 use crate::message::{Language, Message, message};
 use crate::node::{Duration, Instant, NewTopic};
 use crate::ordered::{BTreeMap, BTreeSet};
-use crate::runner::{Ending, HOOKS_MAX, JavaSetup, Programs};
+use crate::runner::{Activity, Ending, HOOKS_MAX, JavaSetup, Programs};
 use crate::script::program::JavaProgram;
 use crate::sim::{EPOCH_MS, LinkSpec, NoTrace};
 
@@ -25,6 +25,9 @@ const INITIAL_REBALANCE_DELAY: (&str, &str) = ("group.initial.rebalance.delay.ms
 
 /// With the default time limit, a loop that sends without a pause would run for many minutes. This is about two million sends.
 const DEFAULT_EVENTS_MAX: u64 = 6_000_000;
+
+/// A long loop of sends reports its progress after this many events, which take a few seconds.
+const PROGRESS_EVENTS: u64 = 500_000;
 
 /// Receives what the programs print, as they print it.
 pub(crate) type Print<'a> = &'a mut dyn FnMut(Stream, &str);
@@ -199,7 +202,13 @@ impl JavaRun {
 
     /// The programs before their start. `epoch_ms` is the wall clock at [`Instant::ZERO`].
     pub fn load(&self, epoch_ms: i64) -> Programs {
-        let setup = JavaSetup { seed: self.options.seed, epoch_ms, stops_at_lines: false, is_command: true };
+        let setup = JavaSetup {
+            seed: self.options.seed,
+            epoch_ms,
+            stops_at_lines: false,
+            is_command: true,
+            is_external: self.options.brokers.is_none(),
+        };
         Programs::with_java_setup(Arc::clone(&self.experiment), setup)
     }
 
@@ -208,6 +217,9 @@ impl JavaRun {
         while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
         loop {
             lab.take_written().iter().for_each(|(stream, text)| print(*stream, text));
+            if lab.world().next_ordinal().is_multiple_of(PROGRESS_EVENTS) {
+                self.report_progress(&lab, print);
+            }
             if !lab.step_within_limits(Instant(u64::MAX), &mut NoTrace) {
                 return Ok(self.conclude(lab.programs(), RunMode::Run));
             } else if self.options.until == Some(RUN_MAX) && lab.world().next_ordinal() > DEFAULT_EVENTS_MAX {
@@ -216,6 +228,20 @@ impl JavaRun {
                 return Ok(Conclusion { stderr: format!("steplog: {why}\n"), status: 1 });
             }
         }
+    }
+
+    fn report_progress(&self, lab: &Lab, print: Print<'_>) {
+        let count: u64 = self.activities(lab.programs()).map(|(_, activity)| activity.sent).sum();
+        if count > 0 {
+            let progress = message!("run-java-progress", time = seconds(lab.elapsed()), count);
+            print(Stream::Error, &format!("steplog: {}\n", progress.text(self.options.language)));
+        }
+    }
+
+    /// Each with the name of its program.
+    fn activities<'a>(&'a self, programs: &'a Programs) -> impl Iterator<Item = (&'a String, &'a Activity)> {
+        let clients = self.experiment.clients.iter().enumerate();
+        clients.filter_map(|(index, client)| Some((&client.name, programs.inspect(index, false)?.activity)))
     }
 
     /// The exit code is 1 after a limit or something unsupported. Otherwise it is that of the first program that has not
@@ -227,6 +253,9 @@ impl JavaRun {
         };
         let exits: Vec<_> = self.experiment.clients.iter().enumerate().filter_map(exit).collect();
         let mut lines = Vec::new();
+        for (name, activity) in self.activities(programs) {
+            lines.extend(activity.notices().iter().map(|notice| Message::verbatim(name).with_detail(notice)));
+        }
         let stopped = exits.iter().filter(|(.., is_timed)| *is_timed);
         let stopped: Vec<Message> = stopped.map(|(name, ..)| Message::verbatim(name)).collect();
         if let Some(until) = self.options.until.filter(|_| !stopped.is_empty()) {

@@ -336,6 +336,8 @@ natives! {
     SetCurrentThread "setCurrentThread" 1,
     Park "park" 1,
     Unpark "unpark" 1,
+    SetHot "setHot" 1,
+    Spend "spend" 1,
     Halt "halt" 1,
     StackTrace "stackTrace" 0,
     Unsupported "unsupported" 1,

@@ -96,7 +96,7 @@ impl Lab {
     /// As [`Lab::new`], with an error in each language.
     pub(crate) fn create(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<Lab, InvalidConfig> {
         let seed = seed.unwrap_or(experiment.seed);
-        let setup = JavaSetup { seed, epoch_ms: EPOCH_MS, stops_at_lines: true, is_command: false };
+        let setup = JavaSetup { seed, epoch_ms: EPOCH_MS, stops_at_lines: true, ..JavaSetup::default() };
         Lab::for_programs(Programs::with_java_setup(experiment, setup), seed)
     }
 
@@ -188,7 +188,11 @@ impl Lab {
 
     /// `None` unless the client is a consumer.
     pub(crate) fn consumer_state(&self, client: usize) -> Option<ConsumerState> {
-        self.world().machine(*self.clients().get(client)?)?.as_client()?.consumer_state()
+        self.running_client(client)?.consumer_state()
+    }
+
+    pub(crate) fn running_client(&self, client: usize) -> Option<&crate::client::Client> {
+        self.world().machine(*self.clients().get(client)?)?.as_client()
     }
 
     pub fn is_isolated(&self, node: i32) -> bool {

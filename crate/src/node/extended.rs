@@ -77,6 +77,25 @@ pub enum ExtendedCommand {
         offsets: Vec<(TopicPartition, OffsetAndMetadata)>,
         group: GroupMetadata,
     },
+    /// To any client. Replies from now on: `Log`.
+    WatchLog,
+    /// Whether the client lacks a thread for its network I/O. A producer does while its sender runs callbacks. A classic
+    /// consumer does between its calls, until its first poll. No reply.
+    SuspendNetwork(bool),
+    /// Reply: `Offset`, or `Done` if the lag is not known yet.
+    CurrentLag {
+        partition: TopicPartition,
+    },
+    EnforceRebalance {
+        reason: String,
+    },
+}
+
+impl Command {
+    /// Whether it only connects a client to the Java classes, and is no call of the application.
+    pub(crate) fn is_internal(&self) -> bool {
+        matches!(self, Command::Extended(ExtendedCommand::WatchLog | ExtendedCommand::SuspendNetwork(_)))
+    }
 }
 
 /// Reply: `Done` unless stated otherwise, or `Failed`.
@@ -207,6 +226,21 @@ pub enum ExtendedReply {
         failure: Option<Exception>,
     },
     PartitionErrors(Vec<(TopicPartition, Exception)>),
+    Log(LogEvent),
+}
+
+/// What Kafka's client logs.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct LogEvent {
+    /// Otherwise its level is INFO.
+    pub(crate) is_warning: bool,
+    /// Below `org.apache.kafka.clients`.
+    pub(crate) logger: &'static str,
+    /// Otherwise the client's own thread logs it.
+    pub(crate) is_in_application_thread: bool,
+    /// Whether the line names the client. That of a static logger does not.
+    pub(crate) has_context: bool,
+    pub(crate) text: String,
 }
 
 impl From<ExtendedReply> for Reply {

@@ -35,7 +35,9 @@ pub use self::database::DatabaseWrite;
 use self::direct::Actions;
 use self::faults::{FaultSchedule, RunState};
 pub(crate) use self::faults::{FaultStep, FaultStepKind, ProcessIds};
-pub(crate) use self::java::{ClientCall, Effect, HOOKS_MAX, JavaSetup, Operation};
+pub(crate) use self::java::{
+    Activity, ClientCall, ClientLogLine, Deserializers, Effect, HOOKS_MAX, JavaSetup, Operation,
+};
 use self::limits::{ITEM_BYTES, Limits, Usage};
 use self::process::{Process, Processes};
 pub use self::processed::ProcessedRecord;

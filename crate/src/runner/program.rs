@@ -2,8 +2,10 @@
 
 use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
+use std::sync::Arc;
 
 use super::context::Context;
+use super::java::{Activity, ClientLogLine};
 use super::recorder::ProgramNote;
 use crate::experiment::{Experiment, JavaFault, Stream};
 use crate::java::{self, Location, Source, ThreadState};
@@ -142,7 +144,8 @@ pub(crate) struct Inspection<'a> {
     pub files: &'a [Source],
     /// The newest lines since its last start.
     pub output: Vec<(java::Stream, &'a str)>,
-    /// How many sends have succeeded since its last start.
-    pub sent: u64,
+    /// The same of its clients' log.
+    pub log: &'a [Arc<ClientLogLine>],
+    pub activity: &'a Activity,
     pub threads: Vec<ThreadState>,
 }

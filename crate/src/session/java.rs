@@ -3,14 +3,17 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Session, SessionError};
+use crate::client::topics;
 use crate::experiment::{ClientCommand, Control};
 use crate::history::action::{Entry, UserAction};
 use crate::history::observer::Observer;
+use crate::history::observer::idle::{Idle, Subscription};
 use crate::history::run::Placement;
 use crate::history::story::Stop;
 use crate::java::{Location, Source, Stream, ThreadState};
-use crate::message::Message;
-use crate::runner::Ending;
+use crate::message::{Message, message};
+use crate::node::Instant;
+use crate::runner::{Activity, ClientLogLine, Deserializers, Ending};
 
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -31,8 +34,23 @@ pub struct JavaProcess {
     threads: Vec<ThreadState>,
     /// The position on the clock of the threads' timeouts.
     pub clock_us: u64,
-    /// Why its consumers have nothing to read, or that it is only computing.
+    /// Why its consumers have nothing to read or its producers cannot send, or that it is only computing.
     pub idle: Vec<Message>,
+    waiting_consumers: Vec<WaitingConsumer>,
+    /// The newest lines that its clients have logged.
+    log: Vec<ClientLogLine>,
+    /// What it has done, if it has ended without printing anything.
+    summary: Vec<Message>,
+    /// Unsent records, and what the simulator does differently.
+    notices: Vec<Message>,
+}
+
+/// A consumer that has received nothing, and would receive new records.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+struct WaitingConsumer {
+    subscription: Subscription,
+    deserializers: Deserializers,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -110,6 +128,16 @@ impl Session {
             }
         };
         let mut later = self.journal().timed.iter().skip(run.actions_taken());
+        let clock_us = programs.begun().map_or(0, |begun| begun.0).saturating_add_signed(run.at());
+        let stalls = own.clone().filter_map(|client| observer.why_stalled(client, Instant(clock_us)));
+        let (mut idle, mut waiting_consumers) = (Vec::from_iter(stalls.chain(lifecycle.busy_notice)), Vec::new());
+        for (client, deserializers) in java.activity.consumers.iter().cloned() {
+            let Some(Idle { why, reads }) = observer.why_idle(client) else { continue };
+            idle.extend((!idle.contains(&why)).then_some(why));
+            waiting_consumers.extend(reads.map(|subscription| WaitingConsumer { subscription, deserializers }));
+        }
+        let is_silent =
+            matches!(lifecycle.ending, Some(Ending::Exited { .. } | Ending::Killed)) && java.output.is_empty();
         Ok(Some(JavaProcess {
             will_restart: lifecycle.ending.is_some() && (programs.is_scripted(index) || later.any(starts_it)),
             files: java.files.to_vec(),
@@ -122,10 +150,14 @@ impl Session {
             },
             line: programs.line_of(index).map(|line| line + 1),
             output: java.output.into_iter().map(printed).collect(),
-            sent: java.sent,
+            sent: java.activity.sent,
             threads: java.threads,
-            clock_us: programs.begun().map_or(0, |begun| begun.0).saturating_add_signed(run.at()),
-            idle: own.filter_map(|client| observer.why_idle(client)).chain(lifecycle.busy_notice).collect(),
+            clock_us,
+            idle,
+            waiting_consumers,
+            log: java.log.iter().map(|line| ClientLogLine::clone(line)).collect(),
+            summary: if is_silent { summary(java.activity, &observer) } else { Vec::new() },
+            notices: java.activity.notices(),
         }))
     }
 
@@ -158,4 +190,19 @@ impl Session {
         };
         Ok(found.map(|stop| FoundStop { event: stop.event, us: run.at_event(stop.event) }))
     }
+}
+
+/// Commits are read from the coordinator, because a program does not see the automatic ones.
+fn summary(activity: &Activity, observer: &Observer<'_>) -> Vec<Message> {
+    let mut lines = activity.summary();
+    for group in activity.consumers.iter().filter_map(|(client, _)| observer.group_of(*client)) {
+        let committed = group.offsets.iter().filter_map(|it| Some((topics::display(&it.partition), it.committed?)));
+        let offsets: Vec<_> = committed.map(|(name, offset)| Message::verbatim(format!("`{name}@{offset}`"))).collect();
+        let line = match offsets.is_empty() {
+            true => message!("activity-no-commit", group = group.id),
+            false => message!("activity-committed", group = group.id, offsets = Message::list(offsets)),
+        };
+        lines.extend((!lines.contains(&line)).then_some(line));
+    }
+    lines
 }

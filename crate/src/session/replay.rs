@@ -94,6 +94,12 @@ impl Replay {
     fn update_horizon(&mut self) {
         let (Stage::Running(run), Some(us)) = (&mut self.stage, self.horizon_us) else { return };
         run.set_horizon(match self.remaining.last() {
+            Some(Placement::Named(Entry {
+                position,
+                action: UserAction::FrameFault { .. } | UserAction::FrameError { .. },
+            })) => run
+                .frame_drift_us()
+                .map_or(*position, |drift| TimePosition { us: position.us + drift, events: usize::MAX }),
             Some(Placement::Named(entry)) => entry.position,
             Some(Placement::AtOrdinal(..)) => TimePosition { us: VERSION_1_RUN_US_MAX, events: usize::MAX },
             None => TimePosition { us, events: usize::MAX },

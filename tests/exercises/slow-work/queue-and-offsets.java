@@ -13,6 +13,8 @@ try {
         while (!pending.isEmpty() && pending.peek().isDone()) {
             var done = pending.remove().join();
             var partition = new TopicPartition(done.topic(), done.partition());
+            // After a rebalance, this commit could move the new owner's offset back.
+            if (!consumer.assignment().contains(partition)) continue;
             consumer.commitSync(Map.of(partition, new OffsetAndMetadata(done.offset() + 1)));
         }
         if (pending.size() > 2) consumer.pause(consumer.assignment());

@@ -169,6 +169,56 @@ fn a_consumer_with_nothing_to_read_says_why() {
 }
 
 #[test]
+fn a_send_that_makes_no_progress_says_why() {
+    let send = r#"producer.send(new ProducerRecord<>("t", "v"))"#;
+    let after_crash = format!("{send}.get(); Thread.sleep(3_000);");
+    let programs = [
+        (r#"producer.send(new ProducerRecord<>("t", 4, "k", "v"));"#.to_owned(), "no partition 4: its last is 0"),
+        (format!(r#"props.put("linger.ms", "20000"); {send}.get();"#), "20000 ms (`linger.ms`)"),
+        (
+            r#"producer.send(new ProducerRecord<>("t", "v"), (m, e) -> producer.partitionsFor("u")).get();"#.into(),
+            "callback",
+        ),
+        (format!("Thread.sleep(3_000); {send};"), "No broker has returned the metadata of `t`"),
+        (format!("{after_crash} {send}.get();"), "`t-0` are not acknowledged: no leader"),
+        (
+            format!(r#"props.put("buffer.memory", "16384"); {after_crash} while (true) {send};"#),
+            "`buffer.memory` is full",
+        ),
+    ];
+    let mut playground = Playground::open(SINGLE);
+    for (index, (text, _)) in programs.iter().enumerate() {
+        playground.act(java(&format!("p{index}"), text));
+    }
+    assert_eq!(playground.wait(2_000).idle("p4"), "");
+    playground.act(node(1, NodeCommand::Pause)).wait(4_000);
+    for (index, (_, words)) in programs.iter().enumerate() {
+        let why = playground.idle(&format!("p{index}"));
+        assert!(why.contains(words), "{words}: {why}");
+    }
+}
+
+#[test]
+fn a_program_that_printed_nothing_says_what_it_did() {
+    let mut playground = Playground::open(SINGLE);
+    let mut summary = |text: &str| {
+        let process = serde_json::to_value(playground.act(java("p", text)).wait(9_000).process("p")).unwrap();
+        process["summary"].as_array().unwrap().iter().map(|line| line["en"].clone()).collect::<Vec<_>>()
+    };
+    let create =
+        r#"try (var own = Admin.create(props)) { own.createTopics(List.of(new NewTopic("t", 1, (short) 1))); }"#;
+    assert_eq!(summary(create), ["`createTopics` succeeded: `t`"]);
+    assert_eq!(summary(create), ["`createTopics` failed: `TopicExistsException: Topic 't' already exists.`"]);
+    let send = r#"for (int i = 0; i < 5; i++) producer.send(new ProducerRecord<>("t", "v" + i));"#;
+    assert_eq!(summary(send), ["Sent 5 records to `t`: `v0`, `v1`, `v2`, …"]);
+    assert_eq!(
+        summary("consumer.poll(Duration.ofSeconds(8));"),
+        ["Received 5 records from `t`: `v0`, `v1`, `v2`, …", "The group `my-group` has now committed `t-0@5`"]
+    );
+    assert!(summary(PRODUCER).is_empty());
+}
+
+#[test]
 fn two_programs_with_the_same_client_id_show_their_own_partitions() {
     let mut playground = Playground::open(SINGLE);
     playground.act(create_topic("t", 2, 1)).wait(1_000).act(consumer("a", "")).act(consumer("b", "")).wait(15_000);

@@ -1,7 +1,6 @@
 package java.util.concurrent.locks;
 
 import java.util.concurrent.*;
-import steplog.Threads;
 
 public class ReentrantLock implements Lock {
     private final Turnstile turnstile;
@@ -19,7 +18,7 @@ public class ReentrantLock implements Lock {
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException { return acquire(unit.limit(time)); }
     public void unlock() {
         if (!isHeldByCurrentThread()) throw new IllegalMonitorStateException();
-        if (--holds == 0) { owner = null; Threads.signal(); }
+        if (--holds == 0) { owner = null; turnstile.signal(); }
     }
     public boolean isLocked() { return owner != null; }
     public boolean isHeldByCurrentThread() { return owner == Thread.currentThread(); }

@@ -2,6 +2,7 @@
 
 use super::ConfigError;
 use super::reader::Reader;
+use crate::controller::check_topic_name;
 use crate::node::Exception;
 
 /// The keys that [`GroupConfig::read`] takes.
@@ -106,6 +107,7 @@ impl GroupConfig {
             auto_commit_interval_ms: keys.int("auto.commit.interval.ms", 5000, 0..=i32::MAX)?,
             exclude_internal_topics: keys.boolean("exclude.internal.topics", true)?,
         };
+        config.instance_id.iter().try_for_each(|id| check_instance_id(id, keys))?;
         check_protocol_keys(config.protocol, keys)?;
         if !keys.is_given("group.id") {
             if config.enable_auto_commit && keys.is_given("enable.auto.commit") {
@@ -127,6 +129,17 @@ impl GroupConfig {
         }
         use_group.then(|| Ok(GroupConfig { assignors: assignors(&strategy)?, ..config })).transpose()
     }
+}
+
+/// Kafka checks it when it derives the `client.id`, or else in the constructor.
+fn check_instance_id(id: &str, keys: &Reader<'_>) -> Result<(), ConfigError> {
+    let Err(why) = check_topic_name(id) else { return Ok(()) };
+    let invalid = Exception::new("InvalidConfigurationException", why.replacen("Topic name", "Group instance id", 1));
+    Err(if keys.is_given("client.id") {
+        ConfigError::construction("consumer", invalid)
+    } else {
+        ConfigError::Thrown(invalid)
+    })
 }
 
 /// With the consumer protocol the broker owns the timeouts and the assignor.

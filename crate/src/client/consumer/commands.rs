@@ -229,7 +229,7 @@ impl Consumer {
         self.list_offsets(call, timestamps, timeout_ms, outbox)
     }
 
-    fn list_offsets(
+    pub(super) fn list_offsets(
         &mut self,
         call: CallId,
         timestamps: Vec<(TopicPartition, i64)>,

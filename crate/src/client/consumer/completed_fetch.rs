@@ -23,6 +23,8 @@ pub(super) struct CompletedFetch {
     pub causes: [EventId; 2],
     /// The preferred read replica, if the leader returned one (KIP-392).
     pub read_replica: Option<i32>,
+    /// How far the consumer's isolation level lets it read, or −1.
+    pub end_offset: i64,
     /// Whether the one-time checks that precede the first read have passed.
     pub initialized: bool,
     pub size: u64,
@@ -60,6 +62,7 @@ impl CompletedFetch {
             last_epoch: None,
             causes,
             read_replica: None,
+            end_offset: -1,
             initialized: false,
             size: records.len() as u64,
             batches: Batches::new(records),

@@ -4,7 +4,7 @@ use super::Consumer;
 use super::commands::{Started, millis, no_assignment, no_group};
 use super::completed_fetch::CompletedFetch;
 use super::group::{CommitKind, Group};
-use super::subscription::FetchState;
+use super::subscription::{FetchState, LATEST_TIMESTAMP};
 use crate::client::exceptions::{illegal_state, wakeup};
 use crate::client::outbox::Outbox;
 use crate::node::{CallId, ExtendedCommand, ExtendedReply, FetchedBatch, OffsetAndMetadata, Reply, TopicPartition};
@@ -59,10 +59,30 @@ impl Consumer {
                 Ok(None)
             }
             ExtendedCommand::TopicMetadata { topic } => Ok(self.start_metadata_call(call, topic, timeout_ms, outbox)),
-            ExtendedCommand::PrepareSend { .. } | ExtendedCommand::SendOffsets { .. } => {
+            ExtendedCommand::SuspendNetwork(suspends) => {
+                self.defers_network = suspends;
+                Ok(None)
+            }
+            ExtendedCommand::CurrentLag { partition } => self.current_lag(partition, timeout_ms, outbox),
+            ExtendedCommand::EnforceRebalance { reason } => self
+                .with_group(outbox, |group, cx| group.enforce_rebalance(&reason, cx))
+                .map(|()| Some(Reply::Done))
+                .ok_or_else(|| illegal_state("Tried to force a rebalance but consumer does not have a group.")),
+            ExtendedCommand::WatchLog | ExtendedCommand::PrepareSend { .. } | ExtendedCommand::SendOffsets { .. } => {
                 Err(illegal_state("Not a command for a consumer"))
             }
         }
+    }
+
+    /// An unknown end offset is requested for a later call.
+    fn current_lag(&mut self, partition: TopicPartition, timeout_ms: i64, outbox: &Outbox<'_>) -> Started {
+        let end = self.subscription.get(&partition).ok_or_else(|| no_assignment(&partition))?.end_offset;
+        let lag = end.zip(self.subscription.position(&partition)).map(|(end, at)| end.saturating_sub(at.offset));
+        let wanted = vec![(partition, LATEST_TIMESTAMP)];
+        if end.is_none() && self.offsets_calls.iter().all(|query| query.timestamps != wanted) {
+            self.list_offsets(CallId::NONE, wanted, timeout_ms, outbox)?;
+        }
+        Ok(Some(lag.map_or(Reply::Done, Reply::Offset)))
     }
 
     /// Returns whether the call was blocked. A request that has been sent still takes effect.

@@ -11,11 +11,12 @@ use super::subscription::{FetchState, Position};
 use super::{Consumer, Request};
 use crate::client::config::IsolationLevel;
 use crate::client::drive;
+use crate::client::logger::Logger;
 use crate::client::metadata::{NewLeader, node_address};
 use crate::client::network::{Completion, Outcome, Sent};
 use crate::client::outbox::Outbox;
 use crate::disk::Slice;
-use crate::node::{Address, ConsumerRecord, EventId, Exception, FetchedBatch, Note, TopicPartition};
+use crate::node::{ConsumerRecord, EventId, Exception, FetchedBatch, Note, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::ErrorCode;
 use crate::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse};
@@ -170,6 +171,8 @@ impl Consumer {
             let causes = [outbox.event(), done.sent_by];
             let mut fetch = CompletedFetch::new(partition, error, fetch_offset, records, aborted, causes);
             fetch.read_replica = Some(data.preferred_read_replica).filter(|replica| *replica >= 0);
+            let is_committed = self.config.isolation_level == IsolationLevel::ReadCommitted;
+            fetch.end_offset = if is_committed { data.last_stable_offset } else { data.high_watermark };
             self.buffer.push_back(fetch);
         }
         let nodes =
@@ -236,6 +239,7 @@ impl Consumer {
                 return Err(Exception::new("KafkaException", message));
             }
             fetch.initialized = true;
+            self.subscription.set_end_offset(&fetch.partition, fetch.end_offset);
             if let Some(replica) = fetch.read_replica {
                 let until_ms = outbox.now_ms().saturating_add(self.config.connection.metadata_max_age_ms);
                 self.subscription.set_read_replica(&fetch.partition, replica, until_ms);
@@ -272,40 +276,17 @@ impl Consumer {
             }
             // A follower may lag or may have deleted the offset, so retry on the leader before resetting.
             ErrorCode::OFFSET_OUT_OF_RANGE if self.subscription.clear_read_replica(partition) => Ok(()),
-            ErrorCode::OFFSET_OUT_OF_RANGE => match self.reset_timestamp(outbox) {
-                Some(timestamp) => {
-                    self.subscription.set(partition, FetchState::reset_to(timestamp), outbox.event());
-                    Ok(())
-                }
-                None => Err(Exception::new(
-                    "OffsetOutOfRangeException",
-                    format!("Fetch position {} is out of range for partition {at}", self.describe(partition, position)),
-                )),
-            },
+            ErrorCode::OFFSET_OUT_OF_RANGE => {
+                let position = position.describe(partition, &self.network.metadata);
+                let message = format!("Fetch position {position} is out of range for partition {at}");
+                let Some(timestamp) = self.reset_timestamp(outbox) else {
+                    return Err(Exception::new("OffsetOutOfRangeException", message));
+                };
+                Logger::FETCH_COLLECTOR.info(outbox, format_args!("{message}, resetting offset"));
+                self.subscription.set(partition, FetchState::reset_to(timestamp), outbox.event());
+                Ok(())
+            }
             error => fetch_exception(error, partition, Some(fetch.next_fetch_offset)).map_or(Ok(()), Err),
         }
-    }
-
-    /// Formats a position like Java's FetchPosition.toString.
-    fn describe(&self, partition: &TopicPartition, position: Position) -> String {
-        let optional = |number: Option<i32>| match number {
-            Some(number) => format!("Optional[{number}]"),
-            None => "Optional.empty".to_owned(),
-        };
-        let metadata = &self.network.metadata;
-        let leader = metadata.leader(partition).and_then(|id| Some((id, metadata.nodes().get(&id)?)));
-        let leader = match leader {
-            Some((id, Address { host, port })) => {
-                format!("Optional[{host}:{port} (id: {id} rack: null isFenced: false)]")
-            }
-            None => "Optional.empty".to_owned(),
-        };
-        let epoch = metadata.partition(partition).and_then(|known| known.leader_epoch);
-        let epoch = epoch.map_or("absent".to_owned(), |epoch| epoch.to_string());
-        format!(
-            "FetchPosition{{offset={}, offsetEpoch={}, currentLeader=LeaderAndEpoch{{leader={leader}, epoch={epoch}}}}}",
-            position.offset,
-            optional(position.offset_epoch)
-        )
     }
 }

@@ -33,7 +33,7 @@ use self::session::FetchSession;
 pub(super) use self::share::ShareConsumer;
 use self::subscription::Subscription;
 use self::topic_metadata::MetadataCall;
-use super::config::{ConsumerConfig, ConsumerSettings, GroupConfig};
+use super::config::{ConsumerConfig, ConsumerSettings, GroupConfig, GroupProtocol};
 use super::coordinator::{Coordinator, CoordinatorKey};
 use super::drive::Driven;
 use super::exceptions::timeout;
@@ -41,7 +41,7 @@ use super::metadata::Metadata;
 use super::network::{Completion, Network, Request};
 use super::outbox::Outbox;
 use super::plugins::ConsumerPlugins;
-use crate::node::{CallId, Command, EventId, Exception, Reply, Rng, TopicPartition};
+use crate::node::{CallId, Command, EventId, Exception, Input, Reply, Rng, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 
 /// As in Kafka's consumer. The limit is generous because each kind of request waits for its previous response.
@@ -91,6 +91,8 @@ pub(super) struct Consumer {
     metadata_calls: Vec<MetadataCall>,
     /// What the next `poll()` throws.
     failure: Option<Exception>,
+    /// Until its first poll, it uses the network only inside a call.
+    defers_network: bool,
     closed: bool,
 }
 
@@ -98,6 +100,7 @@ pub(super) struct Consumer {
 pub(crate) struct ConsumerState {
     /// Subscribed or assigned.
     pub topics: BTreeSet<String>,
+    pub pattern: Option<String>,
     /// Each assigned partition, with its position once that is known.
     pub positions: Vec<(TopicPartition, Option<i64>)>,
     /// How many of them are paused.
@@ -124,6 +127,8 @@ impl Driven for Consumer {
         if let Some(result) = self.start_call(call, command, outbox).transpose() {
             outbox.reply(&[], call, result.unwrap_or_else(Reply::Failed));
         }
+        self.defers_network &= self.poll.is_none();
+        self.suspend_between_calls();
     }
 
     fn complete(&mut self, done: Completion, outbox: &mut Outbox<'_>) {
@@ -150,6 +155,10 @@ impl Driven for Consumer {
         acted |= self.finish_partitions_for(outbox);
         acted |= self.advance_metadata_calls(outbox);
         acted
+    }
+
+    fn end_round(&mut self, _: &mut Outbox<'_>) {
+        self.suspend_between_calls();
     }
 }
 
@@ -185,6 +194,7 @@ impl Consumer {
             partitions_for: Vec::new(),
             metadata_calls: Vec::new(),
             failure: None,
+            defers_network: false,
             closed: false,
         }
     }
@@ -214,11 +224,35 @@ impl Consumer {
         let position = |partition| (self.subscription.position(&partition).map(|at| at.offset), partition);
         let positions = self.subscription.partitions().into_iter().map(position);
         ConsumerState {
-            topics: group.map_or_else(|| self.subscription.topics(), |group| group.topics().cloned().collect()),
+            topics: self.topics(),
+            pattern: group.and_then(Group::pattern),
             positions: positions.map(|(offset, partition)| (partition, offset)).collect(),
             paused: self.subscription.paused().len(),
             member_id: group.map(|group| group.metadata().member_id),
         }
+    }
+
+    /// Subscribed or assigned.
+    fn topics(&self) -> BTreeSet<String> {
+        let mut topics = self.subscription.topics();
+        topics.extend(self.group().into_iter().flat_map(Group::topics).cloned());
+        topics
+    }
+
+    /// Whether Kafka's consumer would handle the input in the application's thread.
+    pub fn handles_in_call(&self, input: &Input) -> bool {
+        self.group.as_ref().is_none_or(|parts| parts.config.protocol == GroupProtocol::Classic)
+            && (matches!(input, Input::Command(..)) || self.is_in_call())
+    }
+
+    fn is_in_call(&self) -> bool {
+        self.poll.is_some()
+            || !(self.offsets_calls.is_empty() && self.position_calls.is_empty() && self.metadata_calls.is_empty())
+            || self.group().is_some_and(Group::is_in_call)
+    }
+
+    fn suspend_between_calls(&mut self) {
+        self.network.is_suspended = self.defers_network && !self.is_in_call();
     }
 
     fn group(&self) -> Option<&Group> {
@@ -253,9 +287,7 @@ impl Consumer {
         {
             return Err(failure);
         }
-        let mut topics = self.subscription.topics();
-        topics.extend(self.group().into_iter().flat_map(Group::topics).cloned());
-        topics.iter().find_map(|topic| self.network.metadata.exception(topic)).map_or(Ok(()), Err)
+        self.topics().iter().find_map(|topic| self.network.metadata.exception(topic)).map_or(Ok(()), Err)
     }
 
     /// Continues the running `poll()`, if any. Returns whether something changed.

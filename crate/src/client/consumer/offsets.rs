@@ -1,13 +1,14 @@
 //! ListOffsets lookups, for position resets and for offset queries by timestamp (Kafka's OffsetFetcher).
 
-use super::subscription::{FetchState, Position};
+use super::subscription::{FetchState, LATEST_TIMESTAMP, Position};
 use super::{Consumer, Request};
 use crate::client::admin::found_offset;
 use crate::client::config::IsolationLevel;
-use crate::client::drive;
 use crate::client::exceptions::{timeout, topic_authorization};
+use crate::client::logger::Logger;
 use crate::client::network::{Completion, Outcome, Sent};
 use crate::client::outbox::Outbox;
+use crate::client::{drive, topics};
 use crate::node::{CallId, EventId, Exception, ExtendedReply, Note, OffsetAndTimestamp, Reply, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire;
@@ -221,10 +222,17 @@ impl Consumer {
                 if waits {
                     let position = Position { offset: found.offset, offset_epoch: found.leader_epoch };
                     self.subscription.set(&partition, FetchState::Fetching(position), outbox.event());
+                    let at = Position { offset_epoch: None, ..position }.describe(&partition, &self.network.metadata);
+                    let name = topics::display(&partition);
+                    Logger::SUBSCRIPTION
+                        .info(outbox, format_args!("Resetting offset for partition {name} to position {at}."));
                     outbox.note(&[sent_by], Note::PositionSet { partition, offset: found.offset });
                 }
             }
             Lookup::Call(call) => {
+                if timestamp == LATEST_TIMESTAMP {
+                    self.subscription.set_end_offset(&partition, found.offset);
+                }
                 for query in self.offsets_calls.iter_mut().filter(|query| query.call == *call) {
                     query.found.insert(partition.clone(), found);
                 }
@@ -258,7 +266,13 @@ impl Consumer {
         let before = self.offsets_calls.len();
         self.offsets_calls.retain(|query| {
             let earlier = [query.called_by, sent_by];
-            let found = query.timestamps.iter().map(|(p, _)| Some((p.clone(), *query.found.get(p)?)));
+            // Without any time to wait, Kafka returns no offsets and does not throw.
+            let none = (query.timeout_ms == 0).then_some(&OffsetAndTimestamp {
+                offset: -1,
+                timestamp: -1,
+                leader_epoch: None,
+            });
+            let found = query.timestamps.iter().map(|(p, _)| Some((p.clone(), *query.found.get(p).or(none)?)));
             if let Some(found) = found.collect::<Option<Vec<_>>>() {
                 let reply = if query.is_extended {
                     ExtendedReply::Timestamps(found).into()

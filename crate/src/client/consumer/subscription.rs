@@ -1,7 +1,8 @@
 //! The consumer's assigned partitions and their fetch positions (Kafka's SubscriptionState).
 
 use crate::client::group_offsets::Offsets;
-use crate::node::{EventId, OffsetAndMetadata, TopicPartition};
+use crate::client::metadata::Metadata;
+use crate::node::{Address, EventId, OffsetAndMetadata, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 
 /// Special timestamps of ListOffsets.
@@ -13,6 +14,30 @@ pub(super) const EARLIEST_TIMESTAMP: i64 = -2;
 pub(super) struct Position {
     pub offset: i64,
     pub offset_epoch: Option<i32>,
+}
+
+impl Position {
+    /// Formats a position like Java's FetchPosition.toString.
+    pub fn describe(self, partition: &TopicPartition, metadata: &Metadata) -> String {
+        let optional = |number: Option<i32>| match number {
+            Some(number) => format!("Optional[{number}]"),
+            None => "Optional.empty".to_owned(),
+        };
+        let leader = metadata.leader(partition).and_then(|id| Some((id, metadata.nodes().get(&id)?)));
+        let leader = match leader {
+            Some((id, Address { host, port })) => {
+                format!("Optional[{host}:{port} (id: {id} rack: null isFenced: false)]")
+            }
+            None => "Optional.empty".to_owned(),
+        };
+        let epoch = metadata.partition(partition).and_then(|known| known.leader_epoch);
+        let epoch = epoch.map_or("absent".to_owned(), |epoch| epoch.to_string());
+        format!(
+            "FetchPosition{{offset={}, offsetEpoch={}, currentLeader=LeaderAndEpoch{{leader={leader}, epoch={epoch}}}}}",
+            self.offset,
+            optional(self.offset_epoch)
+        )
+    }
 }
 
 impl From<&OffsetAndMetadata> for Position {
@@ -48,6 +73,8 @@ pub(super) struct Assigned {
     pub state: FetchState,
     /// The event that set the state: assign, seek or a response.
     pub set_by: EventId,
+    /// The last known high watermark, or with `read_committed` the last stable offset.
+    pub end_offset: Option<i64>,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -67,7 +94,7 @@ impl Subscription {
         self.order.clear();
         for partition in partitions {
             let kept = old.remove(&partition);
-            let fresh = Assigned { state: FetchState::Initializing, set_by: event };
+            let fresh = Assigned { state: FetchState::Initializing, set_by: event, end_offset: None };
             if self.assigned.insert(partition.clone(), kept.unwrap_or(fresh)).is_none() {
                 self.order.push(partition);
             }
@@ -139,8 +166,15 @@ impl Subscription {
     /// False if the partition is not assigned.
     pub fn set(&mut self, partition: &TopicPartition, state: FetchState, event: EventId) -> bool {
         let Some(assigned) = self.assigned.get_mut(partition) else { return false };
-        *assigned = Assigned { state, set_by: event };
+        (assigned.state, assigned.set_by) = (state, event);
         true
+    }
+
+    /// A negative offset is unknown.
+    pub fn set_end_offset(&mut self, partition: &TopicPartition, offset: i64) {
+        if let Some(assigned) = self.assigned.get_mut(partition).filter(|_| offset >= 0) {
+            assigned.end_offset = Some(offset);
+        }
     }
 
     pub fn in_state(&self, state: FetchState) -> Vec<TopicPartition> {

@@ -93,6 +93,9 @@ pub(super) struct Network {
     wakeup_ms: Option<i64>,
     /// The newest finalized-features epoch in an ApiVersions response, and its transaction.version.
     transaction_version: (i64, i16),
+    /// No thread polls the network, so inputs stay unread and timers do not fire.
+    pub is_suspended: bool,
+    unread: Vec<Input>,
 }
 
 impl Network {
@@ -123,12 +126,18 @@ impl Network {
             acted: false,
             wakeup_ms: None,
             transaction_version: (-1, 0),
+            is_suspended: false,
+            unread: Vec::new(),
         }
     }
 
     /// Applies new connection configs. The metadata cache keeps its original configs.
     pub fn configure(&mut self, config: &ConnectionConfig, max_in_flight: i32) {
         self.settings = Settings::of(config, max_in_flight);
+    }
+
+    pub fn next_correlation_id(&self) -> i32 {
+        self.next_correlation_id
     }
 
     pub fn has_in_flight(&self) -> bool {
@@ -299,6 +308,7 @@ impl Network {
     /// Handles a connection event. Appends completed requests to `done`.
     pub fn handle(&mut self, input: Input, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
         match input {
+            input if self.is_suspended => self.unread.push(input),
             Input::Opened { conn, by: OpenedBy::Connect(token), .. } => self.opened(conn, token, outbox),
             Input::ConnectFailed { token, .. } => {
                 if let Some(node) = self.by_token.remove(&token) {
@@ -315,6 +325,13 @@ impl Network {
                 }
             }
             _ => {}
+        }
+    }
+
+    /// Handles the inputs that arrived during a suspension, if that has ended.
+    pub fn handle_unread(&mut self, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
+        if !self.is_suspended {
+            std::mem::take(&mut self.unread).into_iter().for_each(|input| self.handle(input, done, outbox));
         }
     }
 
@@ -373,7 +390,10 @@ impl Network {
             Purpose::Metadata(update) => {
                 self.update_in_flight = false;
                 match wire::decode_response::<MetadataResponse>(&frame, request.version) {
-                    Ok((_, response)) => self.on_metadata_response(update, response, request.sent_by, outbox),
+                    Ok((_, response)) => {
+                        updates::log_topic_errors(&response, correlation_id, outbox);
+                        self.on_metadata_response(update, response, request.sent_by, outbox);
+                    }
                     Err(_) => {
                         self.metadata.failed_update(outbox.now_ms());
                         return None;
@@ -450,6 +470,9 @@ impl Network {
     /// caller should run another iteration. `first` marks the first poll for the current input; later polls do not
     /// retry an update that found no node.
     pub fn poll(&mut self, first: bool, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) -> bool {
+        if self.is_suspended {
+            return false;
+        }
         let now_ms = outbox.now_ms();
         let defers = std::mem::take(&mut self.defers_update);
         if defers {
@@ -499,6 +522,9 @@ impl Network {
     }
 
     pub fn next_timeout_ms(&self) -> Option<i64> {
+        if self.is_suspended {
+            return self.wakeup_ms;
+        }
         let connections = self.connections.values().filter_map(|c| c.next_timeout_ms(self.settings.max_idle_ms));
         let update = match (self.update_in_flight, self.update_retry_ms) {
             (true, _) => None,

@@ -2,6 +2,7 @@
 
 use super::{Network, Purpose, Sent, UnsupportedVersion};
 use crate::client::connections::{Connection, State};
+use crate::client::logger::Logger;
 use crate::client::metadata::Update;
 use crate::client::outbox::Outbox;
 use crate::node::{EventId, Note};
@@ -130,5 +131,17 @@ impl Network {
         }
         let node = least.map(|(_, node)| node).or(connecting).or(connectable.map(|(_, node)| node));
         LeastLoaded { node, any_ready }
+    }
+}
+
+pub(super) fn log_topic_errors(response: &MetadataResponse, correlation_id: i32, outbox: &mut Outbox<'_>) {
+    let failed = response.topics.iter().filter(|topic| ErrorCode(topic.error_code).is_error());
+    let errors: Vec<String> = failed
+        .map(|topic| format!("{}={}", topic.name.as_deref().unwrap_or_default(), ErrorCode(topic.error_code).name()))
+        .collect();
+    if !errors.is_empty() {
+        let issue = "The metadata response from the cluster reported a recoverable issue";
+        let errors = errors.join(", ");
+        Logger::NETWORK.warn(outbox, format_args!("{issue} with correlation id {correlation_id} : {{{errors}}}"));
     }
 }

@@ -36,6 +36,8 @@ pub(super) struct ProducerBatch {
     pub moved_by: EventId,
     pub waiters: Vec<Waiter>,
     pub attempts: u32,
+    /// Of its last request.
+    pub correlation_id: i32,
     /// The backoff before the next attempt. Its jitter is chosen when an attempt fails.
     pub retry_backoff_ms: i64,
     pub is_split: bool,
@@ -76,6 +78,7 @@ impl ProducerBatch {
             moved_by: event,
             waiters: Vec::new(),
             attempts: 0,
+            correlation_id: -1,
             retry_backoff_ms: 0,
             is_split: false,
             done: false,

@@ -4,10 +4,11 @@
 use super::batch::BatchId;
 use super::idempotence::{ProducerIdAndEpoch, State};
 use super::{Producer, Request};
+use crate::client::logger::Logger;
 use crate::client::metadata::{NewLeader, node_address};
 use crate::client::network::{Completion, Outcome};
 use crate::client::outbox::Outbox;
-use crate::client::{drive, exceptions};
+use crate::client::{drive, exceptions, topics};
 use crate::node::{EventId, Exception, ExtendedReply, Note, RecordMetadata, Reply, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::wire;
@@ -172,6 +173,7 @@ impl Producer {
             // The batch expired or was aborted while in flight. Only its memory remains to be released.
             self.accumulator.remove(id);
         } else if error == ErrorCode::MESSAGE_TOO_LARGE && batch.waiters.len() > 1 {
+            self.log_retry(id, ("in", "splitting and retrying"), &result, outbox);
             self.split(id, outbox);
         } else if !error.is_error()
             || error == ErrorCode::DUPLICATE_SEQUENCE_NUMBER && !self.can_retry(id, &result, now_ms)
@@ -181,6 +183,7 @@ impl Producer {
         } else if self.can_retry(id, &result, now_ms) {
             let in_sequence = self.idempotence.is_some();
             self.accumulator.reenqueue(id, in_sequence, now_ms, outbox.event());
+            self.log_retry(id, ("with", "retrying"), &result, outbox);
             self.remove_in_flight(id, &partition);
             if let Some(batch) = self.accumulator.batch(id) {
                 let note = Note::BatchRetried { batch: id, attempt: batch.attempts, error_code: error.0 };
@@ -195,6 +198,27 @@ impl Producer {
         if self.guarantees_order() {
             self.accumulator.unmute(&partition);
         }
+    }
+
+    /// Kafka's two lines differ in the words of `(preposition, action)`.
+    fn log_retry(
+        &self,
+        id: BatchId,
+        (preposition, action): (&str, &str),
+        result: &PartitionResponse,
+        outbox: &mut Outbox<'_>,
+    ) {
+        let Some(batch) = self.accumulator.batch(id) else { return };
+        let message = result.message.as_deref().unwrap_or_default();
+        Logger::SENDER.warn(outbox, format_args!(
+            "Got error produce response {preposition} correlation id {} on topic-partition {}, {action} ({} attempts \
+             left). Error: {}{}{message}",
+            batch.correlation_id,
+            topics::display(&batch.partition),
+            i64::from(self.config.retries) - i64::from(batch.attempts),
+            result.error.name(),
+            if message.is_empty() { "" } else { ". Error Message: " },
+        ));
     }
 
     fn can_retry(&mut self, id: BatchId, result: &PartitionResponse, now_ms: i64) -> bool {
@@ -249,6 +273,7 @@ impl Producer {
             idempotence.completed(batch, result.base_offset);
         }
         let partition = batch.partition.clone();
+        self.last_success_ms = outbox.now_ms();
         let note = Note::BatchCompleted { batch: id, base_offset: result.base_offset };
         outbox.note(&[sent_by, batch.created_by], note);
         let last_call = batch.waiters.last().map(|waiter| waiter.call);

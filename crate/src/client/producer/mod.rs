@@ -13,6 +13,7 @@ mod partitioner;
 mod round_robin;
 mod send;
 mod sender;
+mod stall;
 mod transaction;
 
 use std::collections::VecDeque;
@@ -24,6 +25,7 @@ use self::idempotence::Idempotence;
 pub use self::partitioner::{murmur2, partition_for_key};
 pub use self::round_robin::RoundRobinPartitioner;
 use self::send::{Blocked, BlockedCall, Waiting};
+pub(crate) use self::stall::Stall;
 use self::transaction::Transactions;
 use super::config::{ProducerConfig, ProducerSettings};
 use super::drive::Driven;
@@ -73,6 +75,8 @@ pub(super) struct Producer {
     closed: bool,
     /// When the sender must run next, even without input.
     sender_wakeup_ms: Option<i64>,
+    /// When a batch was last acknowledged.
+    last_success_ms: i64,
 }
 
 impl Driven for Producer {
@@ -120,6 +124,7 @@ impl Driven for Producer {
             Command::Extended(ExtendedCommand::PrepareSend { topic, partition, known_version }) => {
                 self.call(call, Blocked::PrepareSend { topic, partition, known_version }, outbox);
             }
+            Command::Extended(ExtendedCommand::SuspendNetwork(suspends)) => self.network.is_suspended = suspends,
             _ => outbox.reply(&[], call, Reply::Failed(illegal_state("Not a command for a producer"))),
         }
     }
@@ -166,6 +171,7 @@ impl Producer {
             closing: None,
             closed: false,
             sender_wakeup_ms: None,
+            last_success_ms: 0,
             config: Arc::new(config),
         }
     }

@@ -30,7 +30,7 @@ pub(super) enum Blocked {
 }
 
 impl Blocked {
-    fn topic(&self) -> &str {
+    pub(super) fn topic(&self) -> &str {
         match self {
             Blocked::Send(record) => &record.topic,
             Blocked::PartitionsFor { topic }
@@ -39,7 +39,7 @@ impl Blocked {
         }
     }
 
-    fn partition(&self) -> Option<i32> {
+    pub(super) fn partition(&self) -> Option<i32> {
         match self {
             Blocked::Send(record) => record.partition,
             Blocked::PrepareSend { partition, .. } => *partition,
@@ -52,7 +52,7 @@ impl Blocked {
 #[derive(Debug, Clone)]
 pub(super) struct BlockedCall {
     pub(super) call: CallId,
-    what: Blocked,
+    pub(super) what: Blocked,
     /// The partition chosen for a record. If `None`, the accumulator uses the sticky partition.
     partition: Option<i32>,
     pub(super) waiting: Waiting,

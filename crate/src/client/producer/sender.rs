@@ -25,6 +25,11 @@ impl Producer {
     /// Runs one sender iteration. Returns true if a request was sent or a batch completed.
     pub(super) fn run_sender(&mut self, outbox: &mut Outbox<'_>) -> bool {
         self.sender_wakeup_ms = None;
+        if self.network.is_suspended {
+            // Their callers still time out.
+            self.transactions.iter_mut().for_each(|transactions| transactions.reply(&mut self.network, outbox));
+            return false;
+        }
         if self.transactions.is_some() {
             return self.run_transactional_sender(outbox);
         }
@@ -222,7 +227,7 @@ impl Producer {
             if batch.done {
                 continue;
             }
-            batch.in_flight = true;
+            (batch.in_flight, batch.correlation_id) = (true, self.network.next_correlation_id());
             earlier.extend([batch.created_by, batch.moved_by]);
             earlier.extend(batch.waiters.last().map(|waiter| waiter.sent_by));
             let records = Some(Slice::Bytes(batch.close()));

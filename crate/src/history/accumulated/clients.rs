@@ -235,7 +235,7 @@ impl History {
 
     fn command(&mut self, index: usize, call: CallId, command: &Command, at: Instant, is_scripted: bool) {
         let Some(client) = self.clients.get_mut(index) else { return };
-        client.is_active = true;
+        client.is_active |= !command.is_internal();
         match command {
             Command::Send(record) => {
                 let id = self.sends.add(

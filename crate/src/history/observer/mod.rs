@@ -7,7 +7,7 @@
 //! | `idle` | why a consumer has nothing to read |
 
 pub(crate) mod consumption;
-mod idle;
+pub(crate) mod idle;
 pub(crate) mod logs;
 
 use std::cell::OnceCell;

@@ -14,6 +14,9 @@ use crate::sim::{Events, WriteId};
 use crate::wire::messages::fetch::FetchRequest;
 use crate::wire::{ApiKey, RequestFrame, Uuid};
 
+/// Java's instructions take virtual time, so its frames move slightly when a release changes the class library.
+const JAVA_DRIFT_US_MAX: i64 = 2_000;
+
 /// The counted name of every frame that a fault can affect.
 #[derive(Clone, Default)]
 pub(super) struct FrameNames {
@@ -102,7 +105,24 @@ fn timed_write(story: &Story, name: &str) -> Option<WriteId> {
     WriteId::of(frame.write()?)
 }
 
+/// The frame that a timed name has meant, if no other one with its lanes and API was sent within `drift_us` of its time.
+fn moved_write(story: &Story, name: &str, drift_us: i64) -> Option<WriteId> {
+    let (route, sent) = name.strip_suffix(".1")?.rsplit_once(".at")?;
+    let sent: i64 = sent.parse().ok()?;
+    let has_route = |name: String| name.rsplit_once(".at").is_some_and(|(other, _)| other == route);
+    let mut near = story.numbered_frames().filter(|(id, frame)| {
+        frame.sent.abs_diff(sent) <= drift_us.unsigned_abs() && timed_name(story, *id).is_some_and(has_route)
+    });
+    let (Some((_, frame)), None) = (near.next(), near.next()) else { return None };
+    WriteId::of(frame.write()?)
+}
+
 impl Run {
+    /// How far a frame can be from the time in its name.
+    pub(crate) fn frame_drift_us(&self) -> Option<i64> {
+        self.frontier().experiment().has_java().then_some(JAVA_DRIFT_US_MAX)
+    }
+
     /// Names the frames that the story has gained, unless it has discarded any.
     pub(crate) fn update_names(&self) {
         if self.recording.first_stored() == 0 && self.story().frame(0).is_some() {
@@ -120,7 +140,8 @@ impl Run {
     }
 
     pub fn frame_named(&self, name: &str) -> Option<WriteId> {
-        timed_write(self.story(), name).or_else(|| {
+        let moved = || moved_write(self.story(), name, self.frame_drift_us()?);
+        timed_write(self.story(), name).or_else(moved).or_else(|| {
             self.update_names();
             let names = self.names.borrow();
             Some(names.names[*names.by_name.get(name)?].0)

@@ -155,7 +155,7 @@ impl StoryBuilder {
 
     fn add_call(&mut self, ordinal: u64, lane: usize, call: CallId, command: &Command) {
         let Some(client) = self.client(lane) else { return };
-        if matches!(command, Command::Configure { .. } | Command::ListenerReturned) {
+        if command.is_internal() || matches!(command, Command::Configure { .. } | Command::ListenerReturned) {
             return;
         }
         let record = matches!(command, Command::Send(_)).then_some(self.story.counts().records);

@@ -7,6 +7,8 @@ use crate::java::bytecode::{Bytecode, Class, Element, Line, Op, Value};
 use crate::message::message;
 
 const INSTRUCTION_NS: u64 = 20;
+/// How much faster a hot thread is.
+const HOT_SPEEDUP: u64 = 40;
 /// One millisecond.
 const SLICE_INSTRUCTIONS: u64 = 50_000;
 /// Work on an array or string counts as one instruction for this many bytes.
@@ -26,7 +28,9 @@ pub(super) struct Slice<'a> {
     pub start: Clock,
     pub instructions: u64,
     /// Virtual time that cost no instructions.
-    pub waited_ns: u64,
+    waited_ns: u64,
+    /// The work and the elapsed time at the last change of speed, in nanoseconds.
+    speed_changed_at: (u64, u64),
     /// The count of instructions at which [`Slice::may_continue`] is next asked.
     pub checks_at: u64,
     /// Whether it has reached a line at which it ends.
@@ -51,13 +55,37 @@ impl<'a> Slice<'a> {
             start,
             instructions: 0,
             waited_ns: 0,
+            speed_changed_at: (0, 0),
             checks_at: 0,
             is_at_stop: false,
         }
     }
 
-    pub fn elapsed_ns(&self) -> u64 {
+    /// The time that the slice would have taken at normal speed.
+    fn work_ns(&self) -> u64 {
         self.instructions * INSTRUCTION_NS + self.waited_ns
+    }
+
+    pub fn elapsed_ns(&self) -> u64 {
+        let (work_ns, elapsed_ns) = self.speed_changed_at;
+        elapsed_ns + (self.work_ns() - work_ns) / if self.thread.is_hot { HOT_SPEEDUP } else { 1 }
+    }
+
+    /// Returns the previous value.
+    pub fn set_hot(&mut self, is_hot: bool) -> bool {
+        self.speed_changed_at = (self.work_ns(), self.elapsed_ns());
+        std::mem::replace(&mut self.thread.is_hot, is_hot)
+    }
+
+    /// Takes that long at any speed.
+    pub fn spend(&mut self, ns: u64) {
+        let was_hot = self.set_hot(false);
+        self.add_work(ns);
+        self.set_hot(was_hot);
+    }
+
+    pub fn add_work(&mut self, ns: u64) {
+        (self.waited_ns, self.checks_at) = (self.waited_ns + ns, 0);
     }
 
     pub fn end_us(&self) -> u64 {
@@ -96,7 +124,7 @@ impl<'a> Slice<'a> {
         if self.is_at_stop || self.thread.is_parked || self.thread.frames.is_empty() || self.machine.exit.is_some() {
             return Ok(false);
         }
-        let used = self.elapsed_ns() / INSTRUCTION_NS;
+        let used = self.work_ns() / INSTRUCTION_NS;
         self.checks_at = self.instructions + SLICE_INSTRUCTIONS.saturating_sub(used);
         // It may overrun to get out of the library, or a loop that is mostly in there would starve other threads.
         let function = self.code.functions.get(self.frame()?.function as usize).or_invalid()?;

@@ -58,6 +58,7 @@ pub(crate) struct Machine {
     /// The thread that last stopped at a line.
     current: Option<usize>,
     is_threaded: bool,
+    has_read_clock: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -91,6 +92,8 @@ struct Thread {
     /// Whether its next `park` returns at once.
     has_permit: bool,
     is_parked: bool,
+    /// It runs at the speed of code that a JVM has compiled.
+    is_hot: bool,
     /// At lines, since it last waited.
     stops: u32,
     /// Its `java.lang.Thread`.
@@ -192,6 +195,7 @@ impl Machine {
             stops_at_lines,
             current: None,
             is_threaded: false,
+            has_read_clock: false,
             code,
         };
         machine.start(machine.code.start);
@@ -249,6 +253,11 @@ impl Machine {
     /// Whether a thread other than `main` has been on a line of the program.
     pub fn is_threaded(&self) -> bool {
         self.is_threaded
+    }
+
+    /// Whether the program's own code has asked for the time.
+    pub fn has_read_clock(&self) -> bool {
+        self.has_read_clock
     }
 
     /// `Some` while it has computed for long without waiting.

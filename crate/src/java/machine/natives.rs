@@ -71,13 +71,11 @@ impl Slice<'_> {
                 let text = self.machine.heap.text(text)?;
                 self.host.print(if stream == 1 { Stream::Out } else { Stream::Error }, &text);
                 self.charge(text.len());
-                self.system_call();
+                self.spend(SYSTEM_CALL_NS);
                 Value::Null
             }
-            (Native::NanoTime, _) => Long((self.start.us * 1_000 + self.system_call()).cast_signed()),
-            (Native::CurrentTimeMillis, _) => {
-                Long(self.start.epoch_ms + (self.system_call() / 1_000_000).cast_signed())
-            }
+            (Native::NanoTime, _) => Long((self.start.us * 1_000 + self.read_clock()).cast_signed()),
+            (Native::CurrentTimeMillis, _) => Long(self.start.epoch_ms + (self.read_clock() / 1_000_000).cast_signed()),
             (Native::Random, _) => Long(self.machine.rng.next_u64().cast_signed()),
             (Native::Spawn, [thread, ..]) => {
                 Int(self.machine.spawn(self.code.known.run_thread, Some(thread), Some(self.number as usize))? as i32)
@@ -93,6 +91,11 @@ impl Slice<'_> {
                 }
                 Value::Null
             }
+            (Native::SetHot, [Int(is_hot), ..]) => self.set_hot(is_hot != 0).into(),
+            (Native::Spend, [Int(ns), ..]) => {
+                self.spend(ns.unsigned_abs().into());
+                Value::Null
+            }
             (Native::Halt, [Int(code), ..]) => {
                 (self.machine.exit, self.checks_at) = (Some(Exit::Code(code)), 0);
                 Value::Null
@@ -106,14 +109,16 @@ impl Slice<'_> {
     }
 
     /// Returns the time since the slice began, in nanoseconds.
-    fn system_call(&mut self) -> u64 {
-        (self.waited_ns, self.checks_at) = (self.waited_ns + SYSTEM_CALL_NS, 0);
+    fn read_clock(&mut self) -> u64 {
+        let caller = self.thread.frames.iter().nth_back(1).and_then(|it| self.code.functions.get(it.function as usize));
+        self.machine.has_read_clock |= caller.is_some_and(|function| function.origin.is_some());
+        self.spend(SYSTEM_CALL_NS);
         self.elapsed_ns()
     }
 
     fn park(&mut self, nanos: i64) -> Value {
         if nanos == 0 || !std::mem::take(&mut self.thread.has_permit) {
-            self.system_call();
+            self.add_work(SYSTEM_CALL_NS);
             let timeout_us = u64::try_from(nanos).ok().map(|nanos| nanos.div_ceil(1_000));
             self.thread.runs_at_us = timeout_us.map(|us| self.end_us() + us);
             self.thread.is_parked = true;

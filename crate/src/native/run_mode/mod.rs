@@ -15,7 +15,7 @@ mod progress;
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::experiment::{Experiment, Role};
+use crate::experiment::{Experiment, Role, RunMode};
 use crate::message::{Message, message};
 use crate::native::os;
 use crate::native::proxy::Proxies;
@@ -107,7 +107,7 @@ pub(crate) fn run_processes(
     let progress = Progress::start("starting the nodes");
     block_on(async {
         let clock = Clock::starting_now();
-        let programs = load(&experiment, seed, clock);
+        let programs = load(&experiment, seed, clock, RunMode::Real);
         let ports = processes::ports(&experiment)?;
         let proxies = proxies(&experiment, |node, role| Some(ports.address(node, role)), clock).await?;
         let (mut cluster, mut events) = processes::Processes::start(&experiment, clock, steplog, ports, &proxies)?;
@@ -148,7 +148,7 @@ pub(crate) fn run_on_cluster(
     let suffix = if experiment.has_java() { String::new() } else { run_suffix() };
     block_on(async {
         let clock = Clock::starting_now();
-        let programs = load(&experiment, seed, clock).with_topic_suffix(&suffix);
+        let programs = load(&experiment, seed, clock, RunMode::Bootstrap).with_topic_suffix(&suffix);
         let connecting = hooks::ExternalCluster::connect(&experiment, clock, address, hooks);
         let (mut cluster, mut events) = director::unless_interrupted(connecting).await?;
         let ran = async {
@@ -169,8 +169,9 @@ pub(crate) fn run_on_cluster(
     })
 }
 
-fn load(experiment: &Arc<Experiment>, seed: u64, clock: Clock) -> Programs {
-    let setup = JavaSetup { seed, epoch_ms: clock.epoch_ms(), ..JavaSetup::default() };
+fn load(experiment: &Arc<Experiment>, seed: u64, clock: Clock, mode: RunMode) -> Programs {
+    let setup =
+        JavaSetup { seed, epoch_ms: clock.epoch_ms(), is_external: mode == RunMode::Bootstrap, ..JavaSetup::default() };
     Programs::with_java_setup(Arc::clone(experiment), setup)
 }
 

@@ -1,5 +1,6 @@
 //! What a Java program reaches during one time slice: the run's output, its effects, and Kafka clients.
 
+use super::activity::{Activity, Pending};
 use super::data::Arguments;
 use super::effects::{Effects, FailingCall};
 use super::kafka::{Clients, KafkaCalls};
@@ -34,6 +35,8 @@ pub(super) struct RunHost<'a, 'b> {
     pub cx: &'a mut Context<'b>,
     pub state: &'a mut HostState,
     pub program: &'a JavaProgram,
+    pub activity: &'a mut Activity,
+    pub is_own_cluster: bool,
     /// Without it, the caller of the run takes the exact output.
     pub output: Option<&'a mut Output>,
     /// Why the program must stop. The rest of its time slice has no effect.
@@ -75,8 +78,14 @@ impl Host for RunHost<'_, '_> {
         if let Some(result) = effects.call(method, &mut arguments) {
             return result;
         }
-        let mut clients =
-            OwnClients { cx: self.cx, measured: self.state.measured.as_mut(), program: self.program, line };
+        let mut clients = OwnClients {
+            cx: self.cx,
+            measured: self.state.measured.as_mut(),
+            program: self.program,
+            activity: self.activity,
+            is_own_cluster: self.is_own_cluster,
+            line,
+        };
         self.state.kafka.call(method, &mut arguments, caller, &mut clients).unwrap_or_else(|why| {
             self.failure = Some(Exit::Stopped { why, at: caller.line });
             Data::Null
@@ -95,6 +104,8 @@ struct OwnClients<'a, 'b> {
     cx: &'a mut Context<'b>,
     measured: Option<&'a mut MeasuredCalls>,
     program: &'a JavaProgram,
+    activity: &'a mut Activity,
+    is_own_cluster: bool,
     /// Of the call.
     line: Option<u32>,
 }
@@ -102,6 +113,14 @@ struct OwnClients<'a, 'b> {
 impl Clients for OwnClients<'_, '_> {
     fn fixed(&self) -> &BTreeMap<String, String> {
         &self.program.fixed
+    }
+
+    fn is_own_cluster(&self) -> bool {
+        self.is_own_cluster
+    }
+
+    fn activity(&mut self) -> &mut Activity {
+        self.activity
     }
 
     fn create(&mut self, kind: ClientKind, mut config: BTreeMap<String, String>) -> Result<usize, Message> {
@@ -119,11 +138,12 @@ impl Clients for OwnClients<'_, '_> {
         if let Command::Poll { timeout } = &mut command {
             *timeout = self.program.min_poll.max(*timeout);
         }
-        let followed = ClientCall::of(&command);
+        let (followed, pending) = (ClientCall::of(&command), Pending::of(&command));
         let call = match &mut self.measured {
             Some(measured) => measured.order(client, command, self.cx),
             None => self.cx.order_to(client, command),
         };
+        self.activity.called(call, pending);
         if let Some(followed) = followed {
             Operation::Called(call, followed).note(self.line, self.cx);
         }

@@ -3,6 +3,7 @@
 //! The client that the experiment declares for it is down until the program creates one of that kind. Its other clients
 //! are appended to the experiment.
 
+mod activity;
 mod data;
 mod effects;
 mod host;
@@ -13,8 +14,10 @@ mod output;
 
 use std::sync::Arc;
 
+pub(crate) use self::activity::{Activity, Deserializers};
 use self::effects::FailingCall;
 use self::host::{HostState, RunHost};
+pub(crate) use self::kafka::ClientLogLine;
 pub(crate) use self::operation::{ClientCall, Effect, Operation};
 use self::output::Output;
 use super::context::Context;
@@ -25,7 +28,7 @@ use crate::experiment::java::executable;
 use crate::experiment::{Experiment, JavaFault};
 use crate::java::{Bytecode, Clock, Exit, Host, Location, Machine, Stream};
 use crate::message::{Message, message};
-use crate::node::{CallId, Duration, Instant, Reply, Rng, earliest};
+use crate::node::{CallId, Duration, ExtendedReply, Instant, Reply, Rng, earliest};
 use crate::ordered::BTreeMap;
 use crate::script::program::JavaProgram;
 
@@ -45,6 +48,8 @@ pub(crate) struct JavaSetup {
     pub stops_at_lines: bool,
     /// The programs are the files of a command line. The caller takes their exact output, and checks no facts.
     pub is_command: bool,
+    /// The cluster is the user's, so a client's SSL and SASL settings cannot be ignored.
+    pub is_external: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -61,8 +66,7 @@ pub(super) struct Java {
     errors: Vec<Message>,
     /// Of its last start.
     output: Output,
-    /// How many sends have succeeded since its last start.
-    sent: u64,
+    activity: Activity,
 }
 
 #[derive(Debug, Clone)]
@@ -105,7 +109,7 @@ impl Java {
             state: State::New,
             errors: Vec::new(),
             output: Output::default(),
-            sent: 0,
+            activity: Activity::default(),
         }
     }
 
@@ -129,7 +133,7 @@ impl Java {
     /// Each start has its own random numbers.
     fn start(&mut self, cx: &mut Context<'_>) {
         let begun = cx.recorder.begun().unwrap_or(cx.now);
-        (self.output, self.sent) = (Output::default(), 0);
+        (self.output, self.activity) = Default::default();
         match &self.code {
             _ if cx.now < begun + self.source.start_at => self.state = State::StartsAt(begun + self.source.start_at),
             Err(why) => self.end(Ending::Stopped { why: why.clone(), at: None }, cx),
@@ -155,6 +159,7 @@ impl Java {
         cx.kill();
         self.note_stop(None, cx);
         if let Ending::Exited { code, .. } = ending {
+            self.activity.exited();
             Operation::Exited(code).note(None, cx);
         }
         let has_exited = matches!(ending, Ending::Exited { .. });
@@ -185,8 +190,17 @@ impl Java {
     ) {
         let State::Running(jvm) = &mut self.state else { return };
         let output = (!self.setup.is_command).then_some(&mut self.output);
-        let mut host = RunHost { cx, state: &mut jvm.host, program: &self.source, output, failure: None };
+        let mut host = RunHost {
+            cx,
+            state: &mut jvm.host,
+            program: &self.source,
+            activity: &mut self.activity,
+            is_own_cluster: !self.setup.is_external,
+            output,
+            failure: None,
+        };
         let line = act(&mut jvm.machine, &mut host);
+        host.activity.may_print_times = jvm.machine.has_read_clock() && host.state.printed_bytes > 0;
         let is_timed = jvm.is_timed;
         match host.failure.or_else(|| jvm.machine.exit().cloned()) {
             Some(Exit::Code(code)) => self.end(Ending::Exited { code: Some(code), is_timed }, cx),
@@ -234,7 +248,16 @@ impl Program for Java {
 
     fn reply(&mut self, client: usize, call: CallId, reply: &Reply, cx: &mut Context<'_>) {
         let State::Running(jvm) = &mut self.state else { return };
-        self.sent += u64::from(matches!(reply, Reply::Acked(_)));
+        if let Reply::Extended(ExtendedReply::Log(event)) = reply {
+            return match jvm.host.kafka.log_line(client, event) {
+                Some(line) if self.setup.is_command => {
+                    cx.recorder.write(Stream::Error, &format!("{}{}\n", line.prefix, line.text))
+                }
+                Some(line) => self.output.add_to_log(line),
+                None => {}
+            };
+        }
+        self.activity.replied(call, reply);
         if let Some(operation) = Operation::of_reply(call, reply) {
             operation.note(None, cx);
         }
@@ -342,7 +365,8 @@ impl Program for Java {
         Some(Inspection {
             files: &self.source.files,
             output: self.output.lines().collect(),
-            sent: self.sent,
+            log: self.output.log(),
+            activity: &self.activity,
             threads: self.jvm().filter(|_| with_threads).map_or_else(Vec::new, |jvm| jvm.machine.threads()),
         })
     }
@@ -352,6 +376,6 @@ impl Program for Java {
     }
 
     fn clone_bytes(&self) -> usize {
-        self.jvm().map_or(0, |jvm| jvm.machine.clone_bytes())
+        self.jvm().map_or(0, |jvm| jvm.machine.clone_bytes()) + self.activity.clone_bytes()
     }
 }

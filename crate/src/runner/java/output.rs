@@ -1,12 +1,14 @@
-//! The last lines that a program has printed, for the page.
+//! The last lines that a program has printed and its clients have logged, for the page.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use super::kafka::ClientLogLine;
 use crate::java::Stream;
 
 /// Older lines are dropped. It is more than the frames of a StackOverflowError.
 const LINES_MAX: usize = 2_000;
+const LOG_LINES_MAX: usize = 200;
 /// The rest of a longer line is dropped.
 const LINE_BYTES_MAX: usize = 10_000;
 
@@ -16,6 +18,7 @@ pub(super) struct Output {
     lines: Arc<VecDeque<(Stream, Arc<str>)>>,
     /// The last line of each stream, until its line break.
     open: [String; 2],
+    log: Arc<Vec<Arc<ClientLogLine>>>,
 }
 
 impl Output {
@@ -32,6 +35,16 @@ impl Output {
                 lines.push_back((stream, std::mem::take(open).into()));
             }
         }
+    }
+
+    pub(super) fn add_to_log(&mut self, line: ClientLogLine) {
+        let log = Arc::make_mut(&mut self.log);
+        log.drain(..(log.len() + 1).saturating_sub(LOG_LINES_MAX));
+        log.push(Arc::new(line));
+    }
+
+    pub fn log(&self) -> &[Arc<ClientLogLine>] {
+        &self.log
     }
 
     /// The open lines come last.

@@ -46,7 +46,10 @@ public interface Consumer<K, V> extends Closeable {
     Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions, Duration timeout);
     Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions);
     Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions, Duration timeout);
+    OptionalLong currentLag(TopicPartition partition);
     ConsumerGroupMetadata groupMetadata();
+    void enforceRebalance();
+    void enforceRebalance(String reason);
     void close();
     void close(Duration timeout);
     void close(CloseOptions options);

@@ -42,6 +42,15 @@ final class ConsumerDelegate<K, V> {
         keyDeserializer = forKey != null ? forKey : (Deserializer<K>) deserializer("key.deserializer", true);
         valueDeserializer = forValue != null ? forValue : (Deserializer<V>) deserializer("value.deserializer", false);
         channel = config.open(ConsumerConfig.class);
+        channel.reportDeserializers(keyDeserializer, valueDeserializer);
+        boolean isShare = className.equals("KafkaShareConsumer"), hasNetworkThread = isShare || !isClassic();
+        if (!hasNetworkThread) channel.post("suspendNetwork", true);
+        String group = config.get("group.id"), instance = config.get("group.instance.id");
+        String context = (isShare ? "ShareConsumer " : "Consumer ")
+            + (instance == null ? "" : "instanceId=" + instance + ", ")
+            + "clientId=" + config.get("client.id") + ", groupId=" + group;
+        channel.startLog(context,
+            hasNetworkThread ? "consumer_background_thread" : "kafka-coordinator-heartbeat-thread | " + group);
     }
     private Deserializer<?> deserializer(String key, boolean isKey) {
         Deserializer<?> deserializer = config.plugin(key, Deserializer.class);
@@ -59,6 +68,7 @@ final class ConsumerDelegate<K, V> {
                 + "currentThread(name: " + self.getName() + ", id: " + self.getId() + ") otherThread(id: "
                 + owner.getId() + ")");
         }
+        if (owner != self) channel.logCallsAs(self);
         owner = self;
         depth++;
     }

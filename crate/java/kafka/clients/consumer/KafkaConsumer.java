@@ -238,6 +238,14 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
         Optional<String> instanceId = Optional.ofNullable((String) it[3]);
         return new ConsumerGroupMetadata((String) it[0], (Integer) it[1], (String) it[2], instanceId);
     }
+    public OptionalLong currentLag(TopicPartition partition) {
+        Object lag = delegate.call("currentLag", (Object) Wire.of(partition));
+        return lag == null ? OptionalLong.empty() : OptionalLong.of((Long) lag);
+    }
+    public void enforceRebalance() { enforceRebalance(null); }
+    public void enforceRebalance(String reason) {
+        delegate.call("enforceRebalance", reason == null || reason.isEmpty() ? "rebalance enforced by user" : reason);
+    }
 
     public void wakeup() { delegate.wakeup(); }
     public void close() { close(CloseOptions.timeout(null)); }

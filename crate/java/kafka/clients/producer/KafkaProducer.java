@@ -17,6 +17,10 @@ import steplog.*;
 
 public class KafkaProducer<K, V> implements Producer<K, V> {
     public static final String NETWORK_THREAD_PREFIX = "kafka-producer-network-thread";
+    /** The model of time: `send` and the sender are hot, and each batch costs this much for its request. */
+    private static final int BATCH_NANOS = 25_000;
+    /** With more records in progress, `send` slows down, or they would fill the interpreter's small heap. */
+    private static final int BACKLOG_RECORDS = 10_000, BACKLOG_DELAY_NANOS = 100_000;
     private static int created;
     private final ClientConfig config;
     private final Channel channel;
@@ -54,6 +58,9 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
         }
         channel = config.open(ProducerConfig.class);
         sender = new CallbackThread(NETWORK_THREAD_PREFIX + " | " + config.get("client.id"), channel);
+        sender.execute(() -> Vm.setHot(true));
+        String context = "Producer clientId=" + config.get("client.id") + (id == null ? "" : ", transactionalId=" + id);
+        channel.startLog(context, sender.thread.getName());
     }
     private Serializer<?> serializer(String key, boolean isKey) {
         Serializer<?> serializer = config.plugin(key, Serializer.class);
@@ -63,6 +70,15 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
 
     public Future<RecordMetadata> send(ProducerRecord<K, V> record) { return send(record, null); }
     public Future<RecordMetadata> send(ProducerRecord<K, V> record, Callback callback) {
+        boolean wasHot = Vm.setHot(true);
+        try {
+            if (channel.pendingCalls() > BACKLOG_RECORDS) Vm.spend(BACKLOG_DELAY_NANOS);
+            return interceptAndSend(record, callback);
+        } finally {
+            Vm.setHot(wasHot);
+        }
+    }
+    private Future<RecordMetadata> interceptAndSend(ProducerRecord<K, V> record, Callback callback) {
         for (ProducerInterceptor<K, V> interceptor : interceptors) {
             // Kafka only logs an interceptor's exception, and passes the last good record to the next one.
             try { record = interceptor.onSend(record); } catch (Exception e) { ClientConfig.warn(interceptor, e); }
@@ -114,11 +130,9 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
                 RecordMetadata metadata = failure != null ? failed(topic, call.partition) : new RecordMetadata(
                     new TopicPartition(topic, (Integer) it[0]), (Long) it[1], 0, (Long) it[2], keySize, valueSize);
                 try {
-                    acknowledge(metadata, failure, headers);
-                    if (callback != null) callback.onCompletion(metadata, failure);
-                } catch (Exception e) {
-                    ClientConfig.warn(callback, e);
+                    if (callback != null || !interceptors.isEmpty()) runCallbacks(callback, metadata, failure, headers);
                 } finally {
+                    if (call.isLastInBatch) Vm.spend(BATCH_NANOS);
                     completions.add(() -> future.complete(metadata, failure));
                     while (call.isLastInBatch && !completions.isEmpty()) completions.poll().run();
                 }
@@ -129,6 +143,17 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
         RuntimeException failure = call.failure();
         if (failure instanceof BufferExhaustedException && partition != null) future.partition = partition;
         throw failure;
+    }
+    private void runCallbacks(Callback callback, RecordMetadata metadata, Exception failure, Headers headers) {
+        sender.suspendNetwork();
+        try {
+            acknowledge(metadata, failure, headers);
+            Vm.setHot(false);
+            if (callback != null) callback.onCompletion(metadata, failure);
+        } catch (Exception e) {
+            ClientConfig.warn(callback, e);
+        }
+        Vm.setHot(true);
     }
     /** Only a partitioner needs the current metadata for every record. */
     private void awaitMetadata(String topic, Integer partition) {

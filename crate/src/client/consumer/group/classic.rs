@@ -8,8 +8,10 @@ use super::{Context, GroupRequest};
 use crate::client::config::Assignor;
 use crate::client::consumer::assignor::{self, Member, Partitions};
 use crate::client::exceptions::{check, exception, exception_with, illegal_state};
+use crate::client::logger::Logger;
 use crate::client::metadata::Metadata;
 use crate::client::network::{Completion, Sent};
+use crate::client::topics;
 use crate::node::{Exception, GroupMetadata, RebalanceEvent, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::messages::heartbeat::{HeartbeatRequest, HeartbeatResponse};
@@ -80,6 +82,8 @@ pub(super) struct ClassicMember {
     metadata: GroupMetadata,
     /// Set while the member has to join.
     rejoin_reason: Option<String>,
+    /// Some reasons are longer in the log than in the request.
+    unlogged_reason: Option<String>,
     joined_topics: BTreeSet<String>,
     /// The partition counts that the leader's assignment was based on. Empty on other members.
     assigned_counts: BTreeMap<String, Option<i32>>,
@@ -107,6 +111,9 @@ impl Membership for ClassicMember {
     }
 
     fn send_requests(&mut self, _: &Subscribed, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        if let Some(reason) = self.unlogged_reason.take() {
+            Logger::COORDINATOR.info(cx.outbox, format_args!("Request joining group due to: {reason}"));
+        }
         self.send_heartbeat(cx);
         self.send_sync(cx).map_err(malformed)
     }
@@ -119,6 +126,10 @@ impl Membership for ClassicMember {
             State::Stable { .. } => self.on_heartbeat(done, cx),
             State::Unjoined | State::Joined { .. } | State::Retrying => Ok(()),
         }
+    }
+
+    fn enforce_rebalance(&mut self, reason: &str, _: &mut Context<'_, '_>) {
+        self.request_rejoin(reason);
     }
 
     fn is_active(&self) -> bool {
@@ -183,6 +194,7 @@ impl ClassicMember {
             generation: NO_GENERATION,
             metadata,
             rejoin_reason: Some(String::new()),
+            unlogged_reason: None,
             joined_topics: BTreeSet::new(),
             assigned_counts: BTreeMap::new(),
             last_assignment: None,
@@ -198,6 +210,7 @@ impl ClassicMember {
 
     fn request_rejoin(&mut self, reason: &str) {
         self.rejoin_reason = Some(reason.to_owned());
+        self.unlogged_reason = self.rejoin_reason.clone();
     }
 
     fn reset(&mut self, reason: &str) {
@@ -251,6 +264,9 @@ impl ClassicMember {
         let revoked = cx.subscription.partitions_except(&partitions);
         if !revoked.is_empty() {
             self.request_rejoin("need to revoke partitions and re-join");
+            let names = topics::display_all(&revoked);
+            self.unlogged_reason =
+                Some(format!("need to revoke partitions {names} as indicated by the current assignment and re-join"));
         }
         (Phase::Assign(partitions), Step::release_if_any(RebalanceEvent::Revoked, revoked))
     }
@@ -284,6 +300,7 @@ impl ClassicMember {
             reason: self.rejoin_reason.clone(),
             ..Default::default()
         };
+        Logger::COORDINATOR.info(cx.outbox, format_args!("(Re-)joining group"));
         self.joined_topics = member.topics;
         self.state = State::Joining;
         self.round += 1;
@@ -312,6 +329,10 @@ impl ClassicMember {
         let Some(assignor) = cx.config.assignors.iter().copied().find(|assignor| assignor.name() == name) else {
             return Err(illegal_state(format!("Coordinator selected invalid assignment protocol: {name}")));
         };
+        Logger::COORDINATOR.info(cx.outbox, format_args!(
+            "Successfully joined group with generation Generation{{generationId={}, memberId='{}', protocol='{name}'}}",
+            self.generation, self.member_id
+        ));
         let members = response.members.into_iter().map(|member| protocol::decode_subscription(assignor, member));
         let members: Vec<Member> = members.collect::<Result<_, _>>().map_err(malformed)?;
         for topic in members.iter().flat_map(|member| &member.topics) {
@@ -383,7 +404,9 @@ impl ClassicMember {
         cx: &mut Context<'_, '_>,
     ) -> Result<(), Exception> {
         cx.coordinator.on_error(node, error);
-        self.request_rejoin(&format!("rebalance failed due to {}", exception(error).class));
+        let Exception { class, message, .. } = exception(error);
+        self.request_rejoin(&format!("rebalance failed due to {class}"));
+        self.unlogged_reason = Some(format!("rebalance failed due to '{message}' ({class})"));
         match error {
             ErrorCode::UNKNOWN_MEMBER_ID | ErrorCode::ILLEGAL_GENERATION => self.reset_after(error, api),
             ErrorCode::REBALANCE_IN_PROGRESS => {}

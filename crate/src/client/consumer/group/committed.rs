@@ -3,9 +3,11 @@
 //! Requests set `requireStable`, so they are retried while a transaction has offsets pending (KIP-447).
 
 use super::{Context, GroupRequest};
+use crate::client::config::GroupProtocol;
 use crate::client::consumer::subscription::{FetchState, Position};
 use crate::client::exceptions::{exception, timeout};
 use crate::client::group_offsets::{self, LAST_VERSION_BY_NAME, Offsets};
+use crate::client::logger::Logger;
 use crate::client::network::{Completion, Sent};
 use crate::client::outbox::Outbox;
 use crate::client::topics;
@@ -44,6 +46,10 @@ impl OffsetFetches {
         let fetch = OffsetFetch { call, partitions, in_flight: false, not_before_ms: i64::MIN, deadline_ms, called_by };
         self.pending.insert(self.next_id, fetch);
         self.next_id += 1;
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.pending.is_empty()
     }
 
     /// Returns whether the call was pending.
@@ -128,8 +134,16 @@ fn set_positions(partitions: Vec<TopicPartition>, committed: &Offsets, sent_by: 
         let position = committed.get(&partition).map(Position::from);
         let state = position.map_or(FetchState::NoCommittedOffset, FetchState::Fetching);
         cx.subscription.set(&partition, state, cx.outbox.event());
+        let name = topics::display(&partition);
         if let Some(position) = position {
+            let at = position.describe(&partition, &cx.network.metadata);
+            Logger::CONSUMER_UTILS
+                .info(cx.outbox, format_args!("Setting offset for partition {name} to the committed offset {at}"));
             cx.outbox.note(&[sent_by], Note::PositionSet { partition, offset: position.offset });
+        } else {
+            let logger =
+                if cx.config.protocol == GroupProtocol::Classic { Logger::COORDINATOR } else { Logger::COMMITS };
+            logger.info(cx.outbox, format_args!("Found no committed offset for partition {name}"));
         }
     }
 }

@@ -7,6 +7,7 @@ use super::membership::{LeaveRequest, Membership, Step};
 use super::subscribed::Subscribed;
 use super::{Context, GroupRequest, heartbeat};
 use crate::client::exceptions::{exception, exception_with};
+use crate::client::logger::Logger;
 use crate::client::metadata::Metadata;
 use crate::client::network::{Completion, Sent};
 use crate::client::topics;
@@ -126,6 +127,10 @@ impl Membership for ConsumerMember {
             }
         }
         Ok(())
+    }
+
+    fn enforce_rebalance(&mut self, _: &str, cx: &mut Context<'_, '_>) {
+        Logger::ASYNC_CONSUMER.warn(cx.outbox, format_args!("Operation not supported in new consumer group protocol"));
     }
 
     fn is_active(&self) -> bool {

@@ -45,6 +45,8 @@ pub(super) trait Membership: Debug + Send + Sync {
     /// Handles the response to a `GroupRequest::Membership`. The next `poll()` throws the error.
     fn on_response(&mut self, round: u64, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception>;
 
+    fn enforce_rebalance(&mut self, reason: &str, cx: &mut Context<'_, '_>);
+
     /// Whether the member is in the group and sends heartbeats.
     fn is_active(&self) -> bool;
 

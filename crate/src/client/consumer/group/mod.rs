@@ -24,11 +24,12 @@ pub(super) use self::context::Context;
 use self::membership::{LeaveRequest, Membership, Step};
 pub(crate) use self::protocol::decode_assignment;
 use self::subscribed::Subscribed;
-use crate::client::POLL_TIMEOUT_REASON;
 use crate::client::config::{GroupConfig, GroupProtocol};
 use crate::client::exceptions::{exception, illegal_state};
 use crate::client::group_offsets::Offsets;
+use crate::client::logger::Logger;
 use crate::client::network::{Completion, Request, Sent};
+use crate::client::{POLL_TIMEOUT_REASON, topics};
 use crate::node::{CallId, EventId, Exception, GroupMetadata, RebalanceEvent, Reply, Rng, SubscribeTo, TopicPartition};
 use crate::wire::ErrorCode;
 
@@ -110,6 +111,11 @@ impl Group {
         self.leaving.is_some()
     }
 
+    /// Whether a call other than `poll()` needs the coordinator.
+    pub fn is_in_call(&self) -> bool {
+        self.is_leaving() || !self.commits.is_empty() || !self.fetches.is_empty()
+    }
+
     pub fn in_listener(&self) -> bool {
         self.listener.is_some()
     }
@@ -121,6 +127,15 @@ impl Group {
 
     pub fn topics(&self) -> impl Iterator<Item = &String> {
         self.subscribed.iter().flat_map(|subscribed| &subscribed.topics)
+    }
+
+    pub fn pattern(&self) -> Option<String> {
+        self.subscribed.as_ref()?.pattern.clone()
+    }
+
+    pub fn enforce_rebalance(&mut self, reason: &str, cx: &mut Context<'_, '_>) {
+        self.changed_by = cx.outbox.event();
+        self.member.enforce_rebalance(reason, cx);
     }
 
     pub fn metadata(&self) -> GroupMetadata {
@@ -257,6 +272,7 @@ impl Group {
     /// Commits go first, so that the coordinator handles them before the member leaves or acknowledges a revocation.
     fn send_requests(&mut self, cx: &mut Context<'_, '_>) {
         if self.member.is_active() && !self.is_leaving() && cx.reached(self.poll_deadline_ms) {
+            log_poll_timeout(cx);
             self.unsent_leave = self.member.leave(POLL_TIMEOUT_REASON, cx);
             self.changed_by = cx.outbox.event();
         }
@@ -322,7 +338,11 @@ impl Group {
             }
         };
         self.listener = Some(released);
-        if self.subscribed.as_ref().is_some_and(|subscribed| subscribed.has_listener) {
+        let has_listener = self.subscribed.as_ref().is_some_and(|subscribed| subscribed.has_listener);
+        if has_listener || cx.config.protocol == GroupProtocol::Classic {
+            log_rebalance(event, &partitions, cx);
+        }
+        if has_listener {
             cx.outbox.reply(&[self.changed_by], call, Reply::Rebalance { event, partitions });
         } else {
             self.listener_returned(cx);
@@ -369,4 +389,26 @@ impl Group {
         self.commits.fail_all(&commits::retriable(exception(ErrorCode::REQUEST_TIMED_OUT)), cx.outbox);
         self.commits.run_callbacks(cx.outbox);
     }
+}
+
+fn log_poll_timeout(cx: &mut Context<'_, '_>) {
+    let (logger, consumer) = match cx.config.protocol {
+        GroupProtocol::Classic => (Logger::COORDINATOR, "consumer"),
+        GroupProtocol::Consumer => (Logger::HEARTBEAT, "Consumer"),
+        GroupProtocol::Share => (Logger::SHARE_HEARTBEAT, "Consumer"),
+    };
+    let advice = "This means the time between subsequent calls to poll() was longer than the configured \
+        max.poll.interval.ms, which typically implies that the poll loop is spending too much time processing \
+        messages. You can address this either by increasing max.poll.interval.ms or by reducing the maximum size of \
+        batches returned in poll() with max.poll.records.";
+    logger.warn(cx.outbox, format_args!("{consumer} poll timeout has expired. {advice}"));
+}
+
+fn log_rebalance(event: RebalanceEvent, partitions: &[TopicPartition], cx: &mut Context<'_, '_>) {
+    let change = match event {
+        RebalanceEvent::Assigned => "Adding newly assigned partitions:",
+        RebalanceEvent::Revoked => "Revoke previously assigned partitions",
+        RebalanceEvent::Lost => "Lost previously assigned partitions",
+    };
+    Logger::LISTENER.info(cx.outbox, format_args!("{change} {}", topics::display_all(partitions)));
 }

@@ -43,6 +43,9 @@ fn extended(name: &str, args: &mut Arguments, batches: &[FetchedBatch]) -> Optio
     Some(match name {
         "wakeup" => ExtendedCommand::Wakeup { call: args.take()? },
         "setPaused" => ExtendedCommand::SetPaused { partitions: args.take()?, paused: args.take()? },
+        "suspendNetwork" => ExtendedCommand::SuspendNetwork(args.take()?),
+        "currentLag" => ExtendedCommand::CurrentLag { partition: args.take()? },
+        "enforceRebalance" => ExtendedCommand::EnforceRebalance { reason: args.take()? },
         "paused" => ExtendedCommand::Paused,
         "subscription" => ExtendedCommand::Subscription,
         "positions" => ExtendedCommand::Positions,

@@ -5,15 +5,19 @@
 
 mod commands;
 mod config;
+mod log;
 mod replies;
 
 use std::collections::VecDeque;
 
+pub(crate) use self::log::ClientLogLine;
+use self::log::LogContext;
+use super::activity::{Activity, Deserializers};
 use super::data::{Arguments, ToData};
 use crate::experiment::ClientKind;
 use crate::java::{Caller, Data};
 use crate::message::{Message, message};
-use crate::node::{CallId, Command, Duration, ExtendedCommand, FetchedBatch, Reply};
+use crate::node::{CallId, Command, Duration, ExtendedCommand, FetchedBatch, LogEvent, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
 
 /// What the Kafka classes need from the run.
@@ -23,6 +27,9 @@ pub(super) trait Clients {
     /// Starts a client, which accepts orders at once. `config` is valid, and lacks `bootstrap.servers`.
     fn create(&mut self, kind: ClientKind, config: BTreeMap<String, String>) -> Result<usize, Message>;
     fn order(&mut self, client: usize, command: Command) -> CallId;
+    /// Whether the cluster is steplog's own, which needs no login.
+    fn is_own_cluster(&self) -> bool;
+    fn activity(&mut self) -> &mut Activity;
 }
 
 #[derive(Debug, Clone, Default)]
@@ -37,6 +44,7 @@ struct Mailbox {
     waiting: BTreeSet<u32>,
     /// Those of the last poll, for [`ExtendedCommand::Unread`].
     batches: Vec<FetchedBatch>,
+    log: LogContext,
 }
 
 impl KafkaCalls {
@@ -79,6 +87,27 @@ impl KafkaCalls {
                 }
                 Ok(clients.order(client, command).to_data())
             }
+            "ignoresSecurity" => {
+                clients.activity().has_ignored_security = clients.is_own_cluster();
+                Ok(clients.is_own_cluster().to_data())
+            }
+            "setDeserializers" => {
+                let (client, key, value) = (arguments.take()?, arguments.take()?, arguments.take()?);
+                clients.activity().consumers.push((client, Deserializers { key, value }));
+                Ok(Data::Null)
+            }
+            "watchLog" => {
+                let client = arguments.take()?;
+                let log = &mut self.mailboxes.entry(client).or_default().log;
+                (log.threshold, log.client, log.own_thread) = (arguments.take()?, arguments.take()?, arguments.take()?);
+                clients.order(client, Command::Extended(ExtendedCommand::WatchLog));
+                Ok(Data::Null)
+            }
+            "setApplicationThread" => {
+                let log = &mut self.mailboxes.entry(arguments.take()?).or_default().log;
+                log.application_thread = arguments.take()?;
+                Ok(Data::Null)
+            }
             "take" => {
                 let mailbox = self.mailboxes.entry(arguments.take()?).or_default();
                 Ok(mailbox.replies.pop_front().unwrap_or_else(|| {
@@ -88,6 +117,10 @@ impl KafkaCalls {
             }
             _ => return None,
         })
+    }
+
+    pub fn log_line(&self, client: usize, event: &LogEvent) -> Option<ClientLogLine> {
+        self.mailboxes.get(&client)?.log.line(event)
     }
 
     /// Returns the threads to wake.

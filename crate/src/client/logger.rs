@@ -1,0 +1,44 @@
+//! The loggers of Kafka's clients, for the lines that a Java program prints.
+
+use std::fmt::Arguments;
+
+use super::outbox::Outbox;
+use crate::node::{ExtendedReply, LogEvent};
+
+/// A class below `org.apache.kafka.clients`.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Logger(&'static str);
+
+impl Logger {
+    pub const NETWORK: Logger = Logger("NetworkClient");
+    pub const SENDER: Logger = Logger("producer.internals.Sender");
+    pub const COORDINATOR: Logger = Logger("consumer.internals.ConsumerCoordinator");
+    pub const COMMITS: Logger = Logger("consumer.internals.CommitRequestManager");
+    pub const HEARTBEAT: Logger = Logger("consumer.internals.ConsumerHeartbeatRequestManager");
+    pub const SHARE_HEARTBEAT: Logger = Logger("consumer.internals.ShareHeartbeatRequestManager");
+    pub const SUBSCRIPTION: Logger = Logger("consumer.internals.SubscriptionState");
+    pub const CONSUMER_UTILS: Logger = Logger("consumer.internals.ConsumerUtils");
+    pub const ASYNC_CONSUMER: Logger = Logger("consumer.internals.AsyncKafkaConsumer");
+    pub const LISTENER: Logger = Logger("consumer.internals.ConsumerRebalanceListenerInvoker");
+    pub const FETCH_COLLECTOR: Logger = Logger("consumer.internals.FetchCollector");
+
+    /// With either group protocol, only the application's thread runs these.
+    const OF_APPLICATION: [Logger; 3] = [Logger::ASYNC_CONSUMER, Logger::LISTENER, Logger::FETCH_COLLECTOR];
+
+    pub fn info(self, outbox: &mut Outbox<'_>, text: Arguments<'_>) {
+        self.log(false, outbox, text);
+    }
+
+    pub fn warn(self, outbox: &mut Outbox<'_>, text: Arguments<'_>) {
+        self.log(true, outbox, text);
+    }
+
+    fn log(self, is_warning: bool, outbox: &mut Outbox<'_>, text: Arguments<'_>) {
+        let Some(watcher) = outbox.log_watcher else { return };
+        let is_in_application_thread = outbox.is_in_application_thread || Logger::OF_APPLICATION.contains(&self);
+        let has_context = self != Logger::CONSUMER_UTILS;
+        let event =
+            LogEvent { is_warning, logger: self.0, is_in_application_thread, has_context, text: text.to_string() };
+        outbox.reply(&[], watcher, ExtendedReply::Log(event).into());
+    }
+}

@@ -1,0 +1,68 @@
+//! Why a producer's sends make no progress, for the page.
+
+use super::Producer;
+use super::send::Waiting;
+use crate::node::TopicPartition;
+
+/// A shorter wait is normal, for example while a topic is created.
+const STALL_MS_MIN: i64 = 1_000;
+
+/// Each `limit_ms` is the setting that ends the wait.
+pub(crate) enum Stall<'a> {
+    /// The sender is running a callback.
+    Callback,
+    UnknownTopic {
+        topic: &'a str,
+        limit_ms: i64,
+    },
+    UnknownPartition {
+        topic: &'a str,
+        partition: i32,
+        count: i32,
+        limit_ms: i64,
+    },
+    NoMetadata {
+        topic: &'a str,
+        limit_ms: i64,
+    },
+    FullBuffer {
+        limit_ms: i64,
+    },
+    Linger {
+        limit_ms: i64,
+    },
+    Unacknowledged {
+        partition: &'a TopicPartition,
+        limit_ms: i64,
+    },
+}
+
+impl Producer {
+    pub fn stall(&self, now_ms: i64) -> Option<Stall<'_>> {
+        let stall = self.stalled_call(now_ms).or_else(|| self.stalled_batch(now_ms))?;
+        Some(if self.network.is_suspended { Stall::Callback } else { stall })
+    }
+
+    fn stalled_call(&self, now_ms: i64) -> Option<Stall<'_>> {
+        let call = self.blocked.front().filter(|call| now_ms - call.since_ms >= STALL_MS_MIN)?;
+        let (topic, metadata, limit_ms) = (call.what.topic(), &self.network.metadata, self.config.max_block_ms);
+        Some(match (&call.waiting, call.what.partition().zip(metadata.partition_count(topic))) {
+            (Waiting::Memory { .. }, _) => Stall::FullBuffer { limit_ms },
+            (_, Some((partition, count))) => Stall::UnknownPartition { topic, partition, count, limit_ms },
+            _ if metadata.error(topic).is_some() => Stall::UnknownTopic { topic, limit_ms },
+            _ => Stall::NoMetadata { topic, limit_ms },
+        })
+    }
+
+    fn stalled_batch(&self, now_ms: i64) -> Option<Stall<'_>> {
+        let batch = self.accumulator.batch(*self.accumulator.incomplete().first()?)?;
+        let is_due = self.accumulator.flushing || self.is_closing() || batch.in_flight || batch.in_retry();
+        if now_ms - batch.created_ms.max(self.last_success_ms) < STALL_MS_MIN {
+            None
+        } else if !is_due && now_ms - batch.created_ms <= self.config.linger_ms {
+            Some(Stall::Linger { limit_ms: self.config.linger_ms })
+        } else {
+            Some(Stall::Unacknowledged { partition: &batch.partition, limit_ms: self.config.delivery_timeout_ms })
+        }
+    }
+}

@@ -1,0 +1,228 @@
+//! What a Java program has done with its clients since its last start, and the sentences that tell the reader.
+
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+use serde::Serialize;
+
+use crate::message::{Message, message};
+use crate::node::ExtendedAdminCommand::{AlterConfigs, CreatePartitions, CreateTopic};
+use crate::node::{AdminCommand, CallId, Command, ExtendedCommand, ExtendedReply, Reply, TransactionCommand};
+use crate::record::payload::display_text;
+
+/// How many of the values or names of one sentence are quoted.
+const EXAMPLES_MAX: usize = 3;
+/// Further topics and exceptions are left out.
+const TALLIES_MAX: usize = 20;
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Activity {
+    /// How many sends have succeeded.
+    pub sent: u64,
+    /// By client.
+    pub consumers: Vec<(usize, Deserializers)>,
+    pub(super) has_ignored_security: bool,
+    /// It has read the clock, and has printed something.
+    pub(super) may_print_times: bool,
+    has_polled: bool,
+    has_received: bool,
+    /// Sorted by call.
+    pending: VecDeque<(CallId, Pending)>,
+    done: Tallies,
+    /// The sends that had no result when it exited.
+    unsent: Tallies,
+}
+
+/// Class names.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub(crate) struct Deserializers {
+    pub key: String,
+    pub value: String,
+}
+
+/// A call that has no result yet.
+#[derive(Debug, Clone)]
+pub(super) enum Pending {
+    Send {
+        topic: String,
+        value: Option<Bytes>,
+    },
+    /// The part of a send that waits for metadata.
+    Prepare {
+        topic: String,
+    },
+    /// With the topic that it is about.
+    Other {
+        method: &'static str,
+        topic: Option<String>,
+    },
+}
+
+impl Pending {
+    /// `None` for a call that is not reported.
+    pub fn of(command: &Command) -> Option<Pending> {
+        let other = |method, topic: Option<&String>| Pending::Other { method, topic: topic.cloned() };
+        Some(match command {
+            Command::Send(record) => Pending::Send { topic: record.topic.clone(), value: record.value.clone() },
+            Command::Extended(ExtendedCommand::PrepareSend { topic, .. }) => Pending::Prepare { topic: topic.clone() },
+            Command::Extended(ExtendedCommand::WithTimeout { command, .. }) => Pending::of(command)?,
+            Command::Transaction(TransactionCommand::Init) => other("initTransactions", None),
+            Command::Transaction(TransactionCommand::Commit) => other("commitTransaction", None),
+            Command::Transaction(TransactionCommand::Abort) => other("abortTransaction", None),
+            Command::Admin(admin) => match admin {
+                AdminCommand::Extended(
+                    CreateTopic { validate_only: true, .. }
+                    | CreatePartitions { validate_only: true, .. }
+                    | AlterConfigs { validate_only: true, .. },
+                ) => other("validateOnly", None),
+                AdminCommand::Extended(CreateTopic { topic, .. }) => other(admin.name(), Some(&topic.name)),
+                AdminCommand::Extended(CreatePartitions { topic, .. }) => other(admin.name(), Some(topic)),
+                AdminCommand::DeleteTopics { topics } => other(admin.name(), topics.first()),
+                _ => other(admin.name(), None),
+            },
+            _ => return None,
+        })
+    }
+}
+
+impl Activity {
+    pub(super) fn called(&mut self, call: CallId, pending: Option<Pending>) {
+        self.pending.extend(pending.map(|pending| (call, pending)));
+    }
+
+    pub(super) fn replied(&mut self, call: CallId, reply: &Reply) {
+        let failure = match reply {
+            Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
+                self.has_polled = true;
+                self.has_received |= !records.is_empty();
+                return records
+                    .iter()
+                    .for_each(|it| self.done.add_record(Outcome::Received, &it.partition.topic, &it.value));
+            }
+            Reply::Returned | Reply::Extended(ExtendedReply::InBatch { .. }) => return,
+            Reply::Failed(exception) | Reply::Threw(exception) => Some(exception),
+            Reply::Extended(ExtendedReply::PartitionErrors(errors)) => errors.first().map(|(_, exception)| exception),
+            _ => None,
+        };
+        let index = self.pending.binary_search_by_key(&call, |(call, _)| *call);
+        let Some((_, pending)) = index.ok().and_then(|index| self.pending.remove(index)) else { return };
+        let exception = || failure.map(ToString::to_string);
+        match (pending, failure) {
+            (Pending::Send { topic, value }, None) => {
+                self.sent += 1;
+                self.done.add_record(Outcome::Sent, &topic, &value);
+            }
+            (Pending::Prepare { .. }, None) => {}
+            (Pending::Send { topic, .. } | Pending::Prepare { topic }, _) => {
+                self.done.add(Outcome::SendFailed, &topic, &exception)
+            }
+            (Pending::Other { method, topic }, None) => self.done.add(Outcome::Succeeded, method, &|| topic.clone()),
+            (Pending::Other { method, .. }, _) => self.done.add(Outcome::Failed, method, &exception),
+        }
+    }
+
+    pub(super) fn exited(&mut self) {
+        for (_, pending) in std::mem::take(&mut self.pending) {
+            match pending {
+                Pending::Send { topic, value } => self.unsent.add_record(Outcome::Unsent, &topic, &value),
+                Pending::Other { method, topic } => self.done.add(Outcome::Abandoned, method, &|| topic.clone()),
+                Pending::Prepare { .. } => {}
+            }
+        }
+    }
+
+    /// What it has done, for a program that has ended.
+    pub fn summary(&self) -> Vec<Message> {
+        let mut lines = self.done.sentences();
+        if !self.consumers.is_empty() && !self.has_received {
+            lines.push(if self.has_polled { message!("activity-empty-polls") } else { message!("activity-no-poll") });
+        } else if lines.is_empty() && self.unsent.0.is_empty() {
+            lines.push(message!("activity-none"));
+        }
+        lines
+    }
+
+    /// What the reader must know, whatever the program has printed.
+    pub fn notices(&self) -> Vec<Message> {
+        let mut lines = self.unsent.sentences();
+        lines.extend((!lines.is_empty()).then(|| message!("activity-unsent-advice")));
+        lines.extend(self.has_ignored_security.then(|| message!("activity-security-ignored")));
+        lines.extend((self.may_print_times && self.sent > 0).then(|| message!("activity-times-modelled")));
+        lines
+    }
+
+    /// An estimate of what a clone allocates.
+    pub(super) fn clone_bytes(&self) -> usize {
+        self.pending.len() * size_of::<(CallId, Pending)>()
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Outcome {
+    Sent,
+    SendFailed,
+    Unsent,
+    Received,
+    Succeeded,
+    Failed,
+    Abandoned,
+}
+
+#[derive(Debug, Clone)]
+struct Tally {
+    outcome: Outcome,
+    /// The topic of records, or else a method.
+    subject: String,
+    count: usize,
+    /// Distinct. One more than is quoted shows that there are others.
+    examples: Vec<String>,
+}
+
+/// In the order of their first occurrence.
+#[derive(Debug, Clone, Default)]
+struct Tallies(Vec<Tally>);
+
+impl Tallies {
+    fn add_record(&mut self, outcome: Outcome, topic: &str, value: &Option<Bytes>) {
+        self.add(outcome, topic, &|| Some(value.as_deref().map_or_else(|| "null".to_owned(), display_text)));
+    }
+
+    fn add(&mut self, outcome: Outcome, subject: &str, example: &dyn Fn() -> Option<String>) {
+        let known = self.0.iter().position(|tally| tally.outcome == outcome && tally.subject == subject);
+        let index = known.unwrap_or(self.0.len());
+        if known.is_none() && index < TALLIES_MAX {
+            self.0.push(Tally { outcome, subject: subject.to_owned(), count: 0, examples: Vec::new() });
+        }
+        let Some(Tally { count, examples, .. }) = self.0.get_mut(index) else { return };
+        *count += 1;
+        if examples.len() <= EXAMPLES_MAX {
+            examples.extend(example().filter(|example| !examples.contains(example)));
+        }
+    }
+
+    fn sentences(&self) -> Vec<Message> {
+        self.0.iter().map(Tally::sentence).collect()
+    }
+}
+
+impl Tally {
+    fn sentence(&self) -> Message {
+        let Tally { outcome, subject, count, examples } = self;
+        let records = message!("activity-records", count);
+        let sentence = match outcome {
+            Outcome::Sent => message!("activity-sent", records, subject),
+            Outcome::SendFailed => message!("activity-send-failed", records, subject),
+            Outcome::Unsent => message!("activity-unsent", records, subject),
+            Outcome::Received => message!("activity-received", records, subject),
+            Outcome::Succeeded => message!("activity-succeeded", subject),
+            Outcome::Failed => message!("activity-failed", subject),
+            Outcome::Abandoned => message!("activity-abandoned", subject),
+        };
+        let quote = |(index, text)| {
+            Message::verbatim(if index < EXAMPLES_MAX { format!("`{text}`") } else { "…".to_owned() })
+        };
+        let quoted = Message::list(examples.iter().enumerate().map(quote).collect());
+        if examples.is_empty() { sentence } else { sentence.with_detail(&quoted) }
+    }
+}
