@@ -48,6 +48,45 @@ test("a consumer says why it waits, and then reads what a producer and a shell b
   await expect(producer.locator(".stdout").first()).toHaveText("sent news-0@0");
 });
 
+const LOOP = "while (true) for (var r : own.poll(Duration.ofSeconds(1))) System.out.println(r.topic() + r.value());";
+const ownConsumer = (deserializer: string, call: string): string => `props.put("auto.offset.reset", "latest");
+var own = new KafkaConsumer<>(props, new UUIDDeserializer(), new ${deserializer}Deserializer());
+own.${call}; ${LOOP}`;
+
+for (const [what, code, last] of [
+  ["the supplied consumer", LOOP.replace("own", "consumer"), "samplessample-3"],
+  ["a pattern", ownConsumer("Long", String.raw`subscribe(Pattern.compile("(eu|us)\\.[0-9]+-"))`), "eu.0-3"],
+  ["a partition that is missing", ownConsumer("Double", 'assign(List.of(new TopicPartition("t", 2)))'), "t3.5"],
+] as const)
+  test(`sample records reach ${what}`, async ({ host, page }) => {
+    await host.open(chapter(pre(code)));
+    await button(page, "Run").click();
+    await button(page, "Send sample records").click();
+    await expect(page.locator(".stdout").nth(2)).toHaveText(last);
+    await expect(button(page, "Send sample records")).toHaveCount(0);
+    await page.getByText("Client log").click();
+    await expect(page.getByText("Resetting offset for partition")).toBeVisible();
+  });
+
+test("a blocked send says why and is skipped, and Share warns of a password", async ({ host, page }) => {
+  const login = 'props.put("security.protocol", "SSL"); props.put("ssl.key.password", "tea");';
+  await host.open(
+    chapter(pre('producer.send(new ProducerRecord<>("t", 1, "k", "v"));'), pre(login + PRODUCER)) + PLAYGROUND,
+  );
+  const [blocked, secured, share] = [nth(page, 0), nth(page, 1), page.locator("step-share")];
+  await button(blocked, "Run").click();
+  await expect(blocked.locator(".hint")).toContainText("t has no partition 1");
+  await button(blocked, "Skip 60 s").click();
+  await expect(blocked.locator(".summary")).toContainText("Failed to send 1 record to t: TimeoutException");
+  await button(page, "Share").click();
+  await expect(share).not.toContainText("password");
+  await page.keyboard.press("Escape");
+  await button(secured, "Run").click();
+  await expect(secured.locator(".hint")).toContainText("SSL and SASL settings were ignored");
+  await button(page, "Share").click();
+  await expect(share.getByRole("alert")).toContainText("password");
+});
+
 test("a listing steps forwards and backwards, in time with the picture", async ({ host, page }) => {
   await host.open(chapter(pre(PRODUCER)) + PLAYGROUND);
   const [block, cells] = [nth(page, 0), page.locator("step-lab .cell.record")];
@@ -98,7 +137,7 @@ test("stepping keeps its buttons in view and in focus, and its line while anothe
   await expect(other.getByRole("status")).toHaveText("Paused.");
   await expect(currentLine(stepped)).toContainText("producer.send");
   await button(other, "Continue").click();
-  await expect(other).toContainText("It printed nothing, and sent 1 record.");
+  await expect(other).toContainText("Sent 1 record to t: v");
 });
 
 test("a set-up that is only a class gets imports and a file of its own", async ({ host, page }) => {

@@ -1,6 +1,6 @@
 // <step-share>: the content of the Share popover. The code that exports loads on first use.
 
-import { LitElement, css, html, nothing, type TemplateResult } from "lit";
+import { LitElement, css, html, nothing, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
 import { copyText } from "../clipboard.js";
@@ -14,6 +14,7 @@ import type { Language } from "../messages/language.js";
 import { shared } from "../theme.js";
 import { embedTag } from "./embed-tag.js";
 import type { Format } from "./formats.js";
+import { holdsPassword } from "./passwords.js";
 import type { Subject } from "./subject.js";
 
 @customElement("step-share")
@@ -25,6 +26,7 @@ export class StepShare extends LitElement {
   /** From 0 to 1, while an export runs. */
   @state() private progress: number | undefined;
   @state() private outcome: { saved: string } | { error: string } | undefined;
+  @state() private hasPassword = false;
 
   static override styles = [
     shared,
@@ -75,6 +77,10 @@ export class StepShare extends LitElement {
     `,
   ];
 
+  protected override willUpdate(changed: PropertyValues<this>): void {
+    if (changed.has("subject")) void holdsPassword(this.subject, this.language).then((has) => (this.hasPassword = has));
+  }
+
   override render(): TemplateResult {
     const [lab, text] = [labMessages[this.language], exportMessages[this.language]];
     const { outcome, progress } = this;
@@ -90,6 +96,7 @@ export class StepShare extends LitElement {
       </div>`;
     return html`<h3>${lab.share}</h3>
       <p>${text.linkHint}</p>
+      ${this.hasPassword ? html`<p role="alert">${text.password}</p>` : nothing}
       ${this.#copyable(lab.share, this.subject.url, text.copy, "primary")}
       <h3>${text.embed}</h3>
       ${this.#copyable(text.embed, embedTag(this.subject), text.copyTag, "")}

@@ -2,16 +2,20 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { Failure, JavaProcess, Location, Source } from "../engine/index.js";
+import type { Failure, JavaProcess, Location, Source, WaitingConsumer } from "../engine/index.js";
 import { icon } from "../lab/icons.js";
 import type { RunState } from "../lab/run-state.js";
 import { javaMessages } from "../messages/java.js";
 import type { Language } from "../messages/language.js";
 import type { Breakpoints } from "../views/java/process-view.js";
 import type { LiveRun } from "./live-run.js";
+import { SAMPLES_PROGRAM, samplesProgram, takesSamples, topicActions } from "./sample-records.js";
 
 /** Longer than a group takes to remove a crashed member, by default. */
 const SKIP_S = 60;
+/** A pattern finds a new topic after `metadata.max.age.ms`, which is five minutes by default. */
+const ASSIGNMENT_US_MAX = 320e6;
+const ASSIGNMENT_STEP_US_MIN = 0.5e6;
 
 export const isAlive = (process: JavaProcess | undefined): boolean =>
   process?.state.kind === "running" || process?.state.kind === "stopping";
@@ -24,6 +28,7 @@ export class JavaPrograms {
   readonly #changed: () => void;
   readonly #rerunsDeclared: boolean;
   readonly #read = new Map<string, { state: RunState; withThreads: boolean; process: JavaProcess | undefined }>();
+  #isSendingSamples = false;
 
   constructor(run: LiveRun, changed: () => void, rerunsDeclared: boolean) {
     this.#run = run;
@@ -115,6 +120,34 @@ export class JavaPrograms {
     if (plays) this.resume();
   }
 
+  /** In a group, the member that has the partitions. */
+  #consumerForSamples(name: string): WaitingConsumer | undefined {
+    const waiting = this.process(name)?.waitingConsumers.filter(takesSamples) ?? [];
+    return waiting.find(({ subscription }) => subscription.hasPositions) ?? waiting[0];
+  }
+
+  /** Time is skipped until the consumer has its positions, or with `latest` it would start after the records. */
+  async #sendSamples(name: string): Promise<void> {
+    const run = this.#run;
+    let consumer = this.#consumerForSamples(name);
+    if (!consumer || this.#isSendingSamples) return;
+    this.#isSendingSamples = true;
+    try {
+      for (const action of topicActions(consumer.subscription, run.controls.topics)) await run.apply(action);
+      for (let us = 0; !consumer.subscription.hasPositions && us < ASSIGNMENT_US_MAX;) {
+        const stepUs = Math.max(ASSIGNMENT_STEP_US_MIN, Math.round(us / 8));
+        await run.skip(stepUs);
+        us += stepUs;
+        const waiting = this.#consumerForSamples(name);
+        if (!waiting) break;
+        consumer = waiting;
+      }
+      await this.start(SAMPLES_PROGRAM, [samplesProgram(consumer)], false);
+    } finally {
+      this.#isSendingSamples = false;
+    }
+  }
+
   /** Whether a program is paused at a line. Starting or stopping another leaves it there. */
   get #isHeld(): boolean {
     return !this.isPlaying && [...this.#run.breakpoints.keys()].some((name) => isAlive(this.process(name)));
@@ -158,6 +191,7 @@ export class JavaPrograms {
     if (!process || !this.isStepped(name))
       return isAlive(process) && !this.reruns(name)
         ? html`${button(stopLabel, () => this.stop(name), "primary")}
+          ${this.#consumerForSamples(name) ? button(text.sendSamples, () => this.#sendSamples(name)) : nothing}
           ${button(text.stepThrough, () => this.showSteps(name))}
           ${run.playing ? nothing : button(text.resume, () => this.resume())}
           ${process?.idle.length ? button(text.skip(SKIP_S), () => run.skip(SKIP_S * 1e6)) : nothing}`

@@ -126,7 +126,8 @@ export const terminalStyles = css`
   .hint {
     color: #f2cf87;
   }
-  .hint code {
+  .hint code,
+  .summary code {
     padding: 0;
     background: none;
     color: #fff;

@@ -2,12 +2,13 @@
 
 import { css, html, nothing, type TemplateResult } from "lit";
 
-import type { CompileError, JavaProcess, Location, PrintedLine, Source } from "../../engine/index.js";
+import type { ClientLogLine, CompileError, JavaProcess, Location, PrintedLine, Source } from "../../engine/index.js";
 import { javaMessages, type JavaMessages } from "../../messages/java.js";
 import type { Language } from "../../messages/language.js";
 import { proseMessages } from "../../messages/prose.js";
 import { withInlineCode } from "../../playground/inline-code.js";
 import { isAlive } from "../../playground/java-programs.js";
+import { customDeserializer } from "../../playground/sample-records.js";
 import "../code/copy-button.js";
 
 /** Drawing more would slow down a program that prints without a pause. */
@@ -51,18 +52,36 @@ function printedLines(lines: PrintedLine[], language: Language): TemplateResult[
   });
 }
 
+/** Closed, it shows the last warning. */
+function clientLog(log: ClientLogLine[], language: Language): TemplateResult {
+  const [label, warning] = [javaMessages[language].clientLog(log.length), log.findLast(({ isWarning }) => isWarning)];
+  const line = ({ prefix, text, isWarning }: ClientLogLine): TemplateResult =>
+    html`<pre>${prefix}<span class=${isWarning ? "warn" : "info"}>${text}</span></pre>`;
+  return html`<details class="client-log">
+    <summary>${label} ${warning ? html`<span>WARN ${warning.text}</span>` : nothing}</summary>
+    <div class="lines" tabindex="0" role="group" aria-label=${label}><div>${log.map(line)}</div></div>
+  </details>`;
+}
+
+function hints({ idle, notices, waitingConsumers }: JavaProcess, language: Language): string[] {
+  const custom = new Set(waitingConsumers.flatMap(({ deserializers }) => customDeserializer(deserializers) ?? []));
+  return [...idle, ...notices].map((hint) => hint[language]).concat([...custom].map(javaMessages[language].noSamples));
+}
+
 /** It needs `terminalStyles`, `outputBoxStyles` and `resultStyles`. */
 export function javaOutput(process: JavaProcess, isPlaying: boolean, language: Language): TemplateResult {
   const lines =
     isPlaying && process.state.kind === "running" ? process.output.slice(-PLAYING_LINES_MAX) : process.output;
-  const sent = javaMessages[language][isAlive(process) ? "sentSoFar" : "sent"];
   return html`<div class="screen">
     <div class="lines" tabindex="0" role="log" aria-label=${proseMessages[language].output}>
-      <div>${printedLines(lines, language)}</div>
+      <div>
+        ${printedLines(lines, language)}${process.summary.map((done) => html`<pre class="summary">${withInlineCode(done[language])}</pre>`)}
+      </div>
     </div>
-    ${process.idle.map((why) => html`<pre class="hint">${withInlineCode(why[language])}</pre>`)}
+    ${hints(process, language).map((hint) => html`<pre class="hint">${withInlineCode(hint)}</pre>`)}
     ${stateLine(process, isPlaying, language)}
-    ${lines.length === 0 && process.sent > 0 ? html`<p>${sent(process.sent)}</p>` : nothing}
+    ${isAlive(process) && process.sent > 0 ? html`<p>${javaMessages[language].sentSoFar(process.sent)}</p>` : nothing}
+    ${process.log.length > 0 ? clientLog(process.log, language) : nothing}
   </div>`;
 }
 
@@ -80,6 +99,27 @@ export function completeFiles(files: Source[], language: Language): TemplateResu
 export const resultStyles = css`
   .screen p.stderr {
     color: #ffb0a8;
+  }
+  .summary,
+  .client-log {
+    color: #a8b3c4;
+  }
+  .client-log summary {
+    /* A long warning must not widen the host's column. */
+    contain: inline-size;
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+    cursor: pointer;
+  }
+  .client-log[open] summary span {
+    display: none;
+  }
+  .client-log .info {
+    color: #fff;
+  }
+  .client-log .warn {
+    color: #f2cf87;
   }
   .complete header {
     display: flex;

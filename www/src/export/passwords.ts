@@ -1,0 +1,18 @@
+// Whether sharing a run would publish a credential.
+
+import { loadChunk } from "../engine/load.js";
+import type { Language } from "../messages/language.js";
+import type { Subject } from "./subject.js";
+
+/** A variable, a setting or an option of a JAAS line that is given a value; or a key in PEM. */
+const CREDENTIAL = /(passw(or)?d|passphrase|secret|user[._]info)\w*\\?["']?\s*(=|[,:(]\s*\\?["'])|PRIVATE KEY-/i;
+
+/** A link has every program that has run, even if its text was changed since. */
+export async function holdsPassword({ link, source: { written } }: Subject, language: Language): Promise<boolean> {
+  const texts = [...link.actions, "inline" in written ? written.inline : ""];
+  if (link.file) {
+    const { decompressFile } = await loadChunk(import("../playground/scenario.js"));
+    texts.push(await decompressFile(link.file, language));
+  }
+  return texts.some((text) => CREDENTIAL.test(text));
+}

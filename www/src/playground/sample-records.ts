@@ -1,0 +1,93 @@
+// Sample records for a Java consumer that has nothing to read: their topics, and the program that sends them.
+
+import type {
+  Deserializers,
+  Source,
+  Subscription,
+  TopicSummary,
+  UserAction,
+  WaitingConsumer,
+} from "../engine/index.js";
+
+/** With a space, so that no class of the reader has this name. */
+export const SAMPLES_PROGRAM = "Sample records";
+const RECORDS_PER_TOPIC = 3;
+const SERIALIZATION = /^org\.apache\.kafka\.common\.serialization\.(\w+)Deserializer$/;
+
+/** By the prefix of Kafka's serializer: the Java expression of the `i`-th key or value, given that of a text. */
+const SAMPLES: Partial<Record<string, (text: string) => string>> = {
+  String: (text) => text,
+  ByteArray: (text) => `(${text}).getBytes()`,
+  ByteBuffer: (text) => `java.nio.ByteBuffer.wrap((${text}).getBytes())`,
+  Bytes: (text) => `org.apache.kafka.common.utils.Bytes.wrap((${text}).getBytes())`,
+  Short: () => "(short) i",
+  Integer: () => "i",
+  Long: () => "(long) i",
+  Float: () => "i + 0.5f",
+  Double: () => "i + 0.5",
+  Boolean: () => "i % 2 == 1",
+  UUID: () => "UUID.randomUUID()",
+  Void: () => "null",
+};
+
+const typeOf = (deserializer: string): string => SERIALIZATION.exec(deserializer)?.[1] ?? "";
+
+/** The program's own class, whose format is unknown. */
+export const customDeserializer = ({ key, value }: Deserializers): string | undefined =>
+  [value, key].find((name) => !SAMPLES[typeOf(name)]);
+
+/** Undefined unless the pattern is simple enough to derive a topic's name from it. */
+function matchingName(pattern: string): string | undefined {
+  const source = pattern.replace("(?i)", "");
+  const name = source
+    .replace(/\((?:\?:)?([^|()]*)[^()]*\)/g, "$1")
+    .replace(/\|.*/, "")
+    .replace(/\[(\\?.)[^\]]*\]/g, "$1")
+    .replace(/(\\?.)([*+]?)/g, (_, atom: string, repeats: string) => {
+      if ([".", "\\w", "\\S"].includes(atom) && repeats) return "samples";
+      return { "\\d": "1", "\\w": "a" }[atom] ?? atom.replace(/[\\^$?]/, "");
+    });
+  try {
+    return /^[\w.-]+$/.test(name) && new RegExp(`^(?:${source})$`).test(name) ? name : undefined;
+  } catch {
+    // Java's syntax is not JavaScript's.
+    return undefined;
+  }
+}
+
+/** Each with the partitions that the consumer has. */
+function topicsOf({ topics, pattern }: Subscription): Subscription["topics"] {
+  const name = topics.length === 0 && pattern !== undefined ? matchingName(pattern) : undefined;
+  return name === undefined ? topics.filter(([topic]) => !topic.startsWith("__")) : [[name, []]];
+}
+
+export const takesSamples = ({ subscription, deserializers }: WaitingConsumer): boolean =>
+  topicsOf(subscription).length > 0 && customDeserializer(deserializers) === undefined;
+
+/** Creates the topics and partitions that the consumer reads and the cluster lacks. */
+export function topicActions(subscription: Subscription, existing: TopicSummary[]): UserAction[] {
+  return topicsOf(subscription).flatMap(([name, assigned]): UserAction[] => {
+    const [known, partitions] = [existing.find((topic) => topic.name === name), Math.max(0, ...assigned) + 1];
+    if (!known) return [{ kind: "create-topic", name, partitions, replicationFactor: 1, config: {} }];
+    return known.partitions < partitions ? [{ kind: "add-partitions", topic: name, total: partitions }] : [];
+  });
+}
+
+export function samplesProgram({ subscription, deserializers }: WaitingConsumer): Source {
+  const [key, value] = [typeOf(deserializers.key), typeOf(deserializers.value)];
+  const data = `${SAMPLES[key]?.('"key-" + i')}, ${SAMPLES[value]?.('"sample-" + i')}`;
+  const sends = topicsOf(subscription).map(([topic, assigned]) => {
+    const some = assigned.slice(0, RECORDS_PER_TOPIC);
+    const partition = some.length > 1 ? `List.of(${some.join(", ")}).get(i % ${some.length})` : (some[0] ?? 0);
+    return `        producer.send(new ProducerRecord<>(${JSON.stringify(topic)}, ${partition}, ${data}));`;
+  });
+  const text = `props.put("key.serializer", ${key}Serializer.class);
+props.put("value.serializer", ${value}Serializer.class);
+try (var producer = new KafkaProducer<Object, Object>(props)) {
+    for (int i = 1; i <= ${RECORDS_PER_TOPIC}; i++) {
+${sends.join("\n")}
+    }
+}
+`;
+  return { name: "Samples.java", text, setup: "" };
+}
