@@ -330,7 +330,7 @@ fn on_an_existing_cluster_topics_keep_their_names_and_ctrl_c_runs_the_hooks() {
     assert_eq!(run(&[PRODUCER, "--bootstrap", &broker.address]), ended(0, SENT, ""));
     let mut command = Command::new(binary());
     command.args(["run", CONSUMER, "--bootstrap", &broker.address, "--until", "2min"]);
-    let mut consumer = command.stdout(Stdio::piped()).spawn().unwrap();
+    let mut consumer = command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap();
     let mut stdout = String::new();
     for line in BufReader::new(consumer.stdout.take().unwrap()).lines() {
         stdout += &(line.unwrap() + "\n");

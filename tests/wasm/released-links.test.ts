@@ -55,6 +55,16 @@ for (const { release, links, saved } of RELEASES)
       expect(outcomeOf(new URLSearchParams(link)), about).toMatchObject(outcome);
   });
 
+test("a fault finds a Java program's request that has moved, unless it is far away or one of several", () => {
+  const { link = "" } = RELEASES.flatMap(({ links }) => links).find(({ link }) => link.includes("at203161")) ?? {};
+  const open = (us: string, send = "producer.send"): Released["outcome"] =>
+    outcomeOf(new URLSearchParams(link.replaceAll("203161", us).replace("producer.send", send)));
+  for (const us of ["202500", "204000"]) expect(open(us)).toMatchObject({ totals: { failed: 1 } });
+  expect(() => open("210000")).toThrow("Produce.at210000");
+  const several = 'props.put("batch.size", 0); for (int i : new int[9]) producer.send';
+  expect(() => open("202500", several)).toThrow("Produce.at202500");
+});
+
 // Otherwise the engine could place only the first action of a version 1 link: see crate/src/session/link/version_1.rs.
 test("every experiment of release 0.1.0 still has the event numbers that its links use", () => {
   const files = readdirSync(inRepository("www/public/links-v1"));
