@@ -6,8 +6,17 @@ use std::fmt;
 
 use crate::message::{Argument, Message, message};
 
-const ENTITIES: [(&str, &str); 7] =
-    [("&quot;", "\""), ("&#39;", "'"), ("&#x27;", "'"), ("&amp;", "&"), ("&lt;", "<"), ("&gt;", ">"), ("&nbsp;", " ")];
+pub(crate) const ENTITIES: [(&str, &str); 9] = [
+    ("&#34;", "\""),
+    ("&apos;", "'"),
+    ("&quot;", "\""),
+    ("&#39;", "'"),
+    ("&#x27;", "'"),
+    ("&amp;", "&"),
+    ("&lt;", "<"),
+    ("&gt;", ">"),
+    ("&nbsp;", " "),
+];
 
 /// The text with LF for each CRLF and CR, which also end a line for Java's readers.
 pub(crate) fn with_line_feeds(text: &str) -> String {
@@ -99,7 +108,7 @@ pub(crate) fn note_on_arguments(arguments: &[String]) -> Option<Message> {
     arguments.iter().find_map(note)
 }
 
-fn is_invisible(c: char) -> bool {
+pub(crate) fn is_invisible(c: char) -> bool {
     matches!(c, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }
 

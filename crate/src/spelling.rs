@@ -27,6 +27,15 @@ pub(crate) fn nearest_within<'a>(
     near.min().map(|(_, candidate)| candidate)
 }
 
+/// Whether an identifier is probably another one, misspelt. `record2` is no typo of `record1`.
+pub(crate) fn is_typo(name: &str, known: &str) -> bool {
+    let [name, known] = [name, known].map(|it| it.trim_end_matches(|c: char| c.is_ascii_digit()));
+    let (one, other) = (name.to_ascii_lowercase(), known.to_ascii_lowercase());
+    let has_same_letters = one.len() == other.len() && one.chars().all(|c| other.contains(c));
+    // A swap is two edits.
+    name != known && known.len() > 2 && edits(&one, &other, 1 + usize::from(has_same_letters)).is_some()
+}
+
 /// The edit distance, unless it is above `edits_max`.
 fn edits(word: &str, candidate: &str, edits_max: usize) -> Option<usize> {
     // Skips the quadratic comparison for a word that is far too long.

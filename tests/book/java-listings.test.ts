@@ -5,15 +5,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { type JavaProcess, Session, checkJava, setJavaLibrary } from "../../www/pkg/steplog.js";
-import { readJavaLibrary } from "../../www/scripts/java-library.ts";
 import { root } from "../../www/scripts/root.mjs";
-import { loadEngine } from "../../www/src/engine/node.ts";
 import { type Sample, samples } from "../java/book/samples.ts";
+import { CLUSTER, checkLast, runListing } from "../support/java-listing.ts";
 
-const CLUSTER = "playground-single";
-const RUN_US = 12_000_000;
-const STOP_US = 3_000_000;
 const EXIT_ON_STOP = 130;
 
 /** By the id of a listing's lab: what it prints, or how many records it sends if it prints nothing. */
@@ -47,30 +42,8 @@ const RESULTS: Record<string, RegExp | number> = {
   "unique-key": /^e1 saved\ne2 saved\ne1 ignored$/,
 };
 
-loadEngine();
-setJavaLibrary(readJavaLibrary());
-
-const cluster = readFileSync(join(root, `www/public/experiments/${CLUSTER}.bin`));
 const listingsIn = (language: "en" | "zh"): Sample[] => samples(language).filter(({ kind }) => kind === "java");
 const listings = listingsIn("en");
-
-/** Presses Run, and then Stop if the program has not ended. */
-function run(session: Session, { code, setup }: Sample): JavaProcess {
-  const { sources, errors } = checkJava([{ name: "Listing.java", text: code, setup }]);
-  assert.deepEqual(errors, []);
-  const name = "Listing";
-  const processAt = (us: number): JavaProcess => {
-    session.runUntil(us);
-    session.work(Infinity);
-    session.seek(us);
-    return session.javaProcess(name, false) ?? assert.fail("it has not started");
-  };
-  session.runUntil(0);
-  session.work(Infinity);
-  session.apply({ kind: "run-java", name, files: sources });
-  if (processAt(RUN_US).state.kind === "running") session.apply({ kind: "client", name, command: "close" });
-  return processAt(RUN_US + STOP_US);
-}
 
 test("both languages have the same listings, and each has a cluster of its own", () => {
   assert.deepEqual(listingsIn("zh"), listings);
@@ -87,9 +60,9 @@ test("both languages have the same listings, and each has a cluster of its own",
 
 for (const listing of listings)
   test(`${listing.page}: ${listing.lab}`, () => {
-    const session = new Session(cluster, undefined, {});
-    const { state, sent, output } = run(session, listing);
-    session.free();
+    const { sources, errors, supplied, notes } = checkLast({ text: listing.code, setup: listing.setup });
+    assert.deepEqual([errors, supplied, notes], [[], [], []]);
+    const { state, sent, output } = runListing(sources);
     const [printed, expected] = [output.map(({ text }) => text).join("\n"), RESULTS[listing.lab ?? ""]];
     assert.ok(state.kind === "exited" && [0, EXIT_ON_STOP].includes(state.code), `${JSON.stringify(state)} ${printed}`);
     if (expected instanceof RegExp) assert.match(printed, expected);

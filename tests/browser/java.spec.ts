@@ -302,3 +302,32 @@ test("a lesson's Java client follows its knob, and the Code tab has its line and
   await page.getByRole("tab", { name: "Cluster" }).click();
   await expect(lab.locator(".brokers .cell.lost")).toHaveCount(3);
 });
+
+test("a fragment shows its settings and what was supplied, and Spring gets no Run", async ({ host, page }) => {
+  const foreign = ['kafkaTemplate.send("t", "v");', "KStream<String, String> fromKafka;", "GenericRecord record;"];
+  await host.open(
+    chapter(pre("int lingerMs = 20;"), pre('conf.put("linger.ms", lingerMs);'), ...foreign.map((code) => pre(code))),
+  );
+  await expect(button(page, "Run")).toHaveCount(1);
+  await button(page, "Run").click();
+  await expect(page.getByRole("cell")).toHaveText(["linger.ms", "lingerMs", "5"]);
+  await page.getByText("Supplied: conf, lingerMs").click();
+  await expect(page.getByText("// from another listing static int lingerMs = 20;")).toBeVisible();
+  expect(await axeViolations(page, "step-command")).toEqual([]);
+});
+
+test("buttons repair a pasted listing, declare its names and call its method", async ({ host, page }) => {
+  await host.open(chapter(pre("1 void show() { // Kafka\n2   System.out.println(“a” + kettle);\n3 }")));
+  for (const label of ["Run", "Clean up the pasted text", "Add this declaration", "Run", "Call show()"])
+    await button(page, label).click();
+  await expect(page.locator(".stdout")).toHaveText(["akettle"]);
+});
+
+test("a listing that reads its arguments gets a field for them", async ({ host, page }) => {
+  await host.open(chapter(pre("System.out.println(List.of(args)); // Kafka")));
+  await button(page, "Run").click();
+  await expect(page.getByRole("status")).toHaveText("Finished.");
+  await page.getByLabel("Arguments of main").fill('a "b c"');
+  await button(page, "Run").click();
+  await expect(page.locator(".stdout")).toHaveText(["[a, b c]"]);
+});

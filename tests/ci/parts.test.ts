@@ -23,7 +23,12 @@ test("CI runs each test file once, except for those of a release", () => {
   const runs = (file: string): number => named.filter((word) => word === file).length + Number(LISTED.test(file));
   assert.deepEqual(
     files.filter((file) => !PROJECTS.test(file) && runs(file) !== 1),
-    ["tests/book/production/lessons.test.ts", "tests/exercises/jvm.test.ts", "tests/exercises/mutants.test.ts"],
+    [
+      "tests/book/production/lessons.test.ts",
+      "tests/exercises/jvm.test.ts",
+      "tests/exercises/mutants.test.ts",
+      "tests/java/release/listings.test.ts",
+    ],
   );
 });
 

@@ -178,6 +178,12 @@ const RELEASE: Parts = {
       ),
     ),
   ],
+  listings: [
+    using(
+      install.java,
+      nodeTests("completed listings on a JVM", "tests/java/release/listings.test.ts", published, native),
+    ),
+  ],
   mutants: [nodeTests("mutants of the solutions", "tests/exercises/mutants.test.ts", published)],
   "lesson-programs": [nodeTests("the lessons' Java under faults", "tests/book/production/lessons.test.ts", published)],
   "exercises-on-kafka": [

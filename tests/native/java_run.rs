@@ -363,7 +363,9 @@ fn the_supplied_producer_has_the_props_that_precede_its_first_use() {
     ] {
         let files = Files::new();
         let fragment = files.write("A.java", format!("{before}\nSystem.out.println({send}.offset());"));
-        assert_eq!(run(&[&fragment]), ended(0, offset, ""), "{before}");
+        let (code, stdout, stderr) = run(&[&fragment]);
+        assert_eq!((code, &*stdout), (0, offset), "{before}");
+        assert_eq!(stderr.contains("lacks that setting"), before.contains("flush"), "{before}: {stderr}");
     }
 }
 
@@ -394,4 +396,13 @@ fn an_error_in_a_fragment_has_its_place_in_the_fragment() {
     assert!(code == 2 && stderr.contains("a.java:3:21: cannot find the variable `missing`"), "{stderr}");
     let (code, _, stderr) = run(&[&files.write("b.java", "int zero() { return 0; }\nint ratio = 1 / zero();\n")]);
     assert!(code == 1 && stderr.contains("(b.java:2)"), "{stderr}");
+}
+
+#[test]
+fn a_fragment_gets_the_arguments_and_the_declarations_of_earlier_files() {
+    let files = Files::new();
+    let [first, second] = [("A.java", "int cups = 2;"), ("B.java", "System.out.print(cups + args[1]);")]
+        .map(|(name, text)| files.write(name, text));
+    let note = format!("steplog: {second} does not declare `cups`, so it gets: static int cups = 2;\n");
+    assert_eq!(run(&[&first, &second, "--arg", "a", "--arg=-b"]), ended(0, "2-b", &note));
 }

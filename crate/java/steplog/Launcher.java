@@ -15,7 +15,7 @@ public final class Launcher {
         Vm.setCurrentThread(thread);
         int status = 0;
         try {
-            main.run(new String[0]);
+            main.run();
         } catch (Throwable thrown) {
             status = 1;
             report(thread, thrown);

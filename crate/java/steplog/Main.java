@@ -1,3 +1,3 @@
 package steplog;
 
-public interface Main { void run(String[] args) throws Throwable; }
+public interface Main { void run() throws Throwable; }

@@ -22,7 +22,6 @@ java-a-type = a type
 java-a-class = a class, an interface, an enum or a record
 java-an-expression = an expression
 java-ellipsis = `...` stands for code that was left out: write that code, or remove the dots
-java-line-numbers = the lines begin with line numbers: remove them
 java-not-a-statement = this is not a statement: assign its value, or remove it
 java-declaration-needs-braces = a declaration needs braces around it here
 java-too-deep = this code is nested or chained more than { $limit } levels deep: split it up

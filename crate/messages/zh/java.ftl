@@ -22,7 +22,6 @@ java-a-type = 类型
 java-a-class = class、interface、enum 或 record
 java-an-expression = 表达式
 java-ellipsis = `...` 表示省略的代码：请把它补全，或删除省略号
-java-line-numbers = 每行开头带有行号：请删除行号
 java-not-a-statement = 这不是语句：请把它的值赋给变量，或者删除它
 java-declaration-needs-braces = 这里的声明必须放在花括号中
 java-too-deep = 代码的嵌套或连写超过了 { $limit } 层：请把它拆开

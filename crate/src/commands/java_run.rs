@@ -3,15 +3,13 @@
 use std::sync::Arc;
 
 use super::output::escape_controls;
-use crate::experiment::java::{Compilation, compile};
-use crate::experiment::reader::{
-    DEFAULT_SEED, NODES_MAX, PARTITIONS_MAX, ReadError, check_new_topic_name, normalize, with_pasted_hint,
-};
+use crate::experiment::java::{Compilation, JavaCheck};
+use crate::experiment::reader::{DEFAULT_SEED, NODES_MAX, PARTITIONS_MAX, ReadError, check_new_topic_name, normalize};
 use crate::experiment::{
     ADMIN, Client, ClientKind, Cluster, Experiment, Focus, Links, Opening, Role, RunMode, ServerNode, Text, Topic,
 };
 use crate::history::unplayable::RunError;
-use crate::java::{CompileError, Source, Stream, needed_sources};
+use crate::java::{CompileError, Source, Stream};
 use crate::lab::{Lab, RUN_MAX};
 use crate::message::{Language, Message, message};
 use crate::node::{Duration, Instant, NewTopic};
@@ -37,29 +35,49 @@ pub(crate) struct CompiledFile {
     path: String,
     pub sources: Vec<Source>,
     pub compilation: Arc<Compilation>,
+    /// What it was supplied with, and its settings if it only has those.
+    notes: Vec<Message>,
 }
 
-/// `files` are paths and texts.
-pub(crate) fn compile_files(files: &[(String, String)]) -> Result<Vec<CompiledFile>, Vec<ReadError>> {
+/// `files` are paths and texts. A fragment can use the declarations of those before it. Each `main` gets the arguments.
+pub(crate) fn compile_files(
+    files: &[(String, String)],
+    arguments: &[String],
+) -> Result<Vec<CompiledFile>, Vec<ReadError>> {
     let source = |(path, text): &(String, String)| Source::new(file_name(path).to_owned(), &normalize(text), "");
     let all: Vec<Source> = files.iter().map(source).collect();
     let (mut compiled, mut errors) = (Vec::new(), Vec::new());
     for (index, (path, _)) in files.iter().enumerate() {
-        let others = needed_sources(&all[index], &all).into_iter().filter(|other| *other != index);
-        let indexes: Vec<usize> = std::iter::once(index).chain(others).collect();
-        let sources: Vec<Source> = indexes.iter().map(|index| all[*index].clone()).collect();
-        match compile(&sources, &BTreeMap::new()) {
-            Ok(compilation) => compiled.push(CompiledFile { path: path.clone(), sources, compilation }),
-            Err(found) => {
-                for CompileError { source, line, column, message, .. } in found {
-                    let error = ReadError { file: files[indexes[source]].0.clone(), line, column, message };
-                    let error = with_pasted_hint(error, &sources[source].text);
-                    errors.extend((!errors.contains(&error)).then_some(error));
-                }
-            }
+        let mut ordered = all.clone();
+        ordered[..=index].reverse();
+        ordered[0].arguments = arguments.to_vec();
+        let check = JavaCheck::in_text(ordered, Some(index));
+        let (notes, sources) = (notes(&check, path), check.sources);
+        for CompileError { source, line, column, message, .. } in check.errors {
+            let file = all.iter().position(|other| source > 0 && *other == sources[source]).unwrap_or(index);
+            let error = ReadError { file: files[file].0.clone(), line, column, message };
+            errors.extend((!errors.contains(&error)).then_some(error));
         }
+        compiled.extend(check.compilation.map(|compilation| CompiledFile {
+            path: path.clone(),
+            sources,
+            compilation,
+            notes,
+        }));
     }
     if errors.is_empty() { Ok(compiled) } else { Err(errors) }
+}
+
+fn notes(check: &JavaCheck, file: &str) -> Vec<Message> {
+    let supplied = check.supplied.iter().map(|it| {
+        let code = it.code.split_once('\n').map_or_else(|| it.code.clone(), |(first, _)| format!("{first} …"));
+        message!("fragment-supplied", file, name = it.name, code)
+    });
+    let settings = check
+        .settings
+        .iter()
+        .map(|it| message!("fragment-setting", key = it.key, value = it.value, default = it.default));
+    supplied.chain(settings).chain(check.notes.iter().map(|note| Message::verbatim(file).with_detail(note))).collect()
 }
 
 fn file_name(path: &str) -> &str {
@@ -158,6 +176,8 @@ pub(crate) struct Conclusion {
 pub(crate) struct JavaRun {
     experiment: Arc<Experiment>,
     options: JavaOptions,
+    /// For standard error, before the programs start. Empty, or whole lines.
+    pub notes: String,
 }
 
 impl JavaRun {
@@ -165,7 +185,7 @@ impl JavaRun {
     pub fn new(files: Vec<CompiledFile>, options: JavaOptions) -> Result<JavaRun, Message> {
         options.check()?;
         let (mut clients, mut programs) = (Vec::new(), Vec::new());
-        for CompiledFile { path, sources, compilation } in files.iter().filter(|file| file.compilation.can_run) {
+        for CompiledFile { path, sources, compilation, .. } in files.iter().filter(|file| file.compilation.can_run) {
             let is_unique = files.iter().filter(|other| file_name(&other.path) == file_name(path)).count() == 1;
             let name = if is_unique { file_name(path) } else { path };
             clients.push(Client { name: name.to_owned(), kind: compilation.kind, config: BTreeMap::new() });
@@ -197,7 +217,8 @@ impl JavaRun {
             places: RunMode::ALL.into(),
             left_out: Vec::new(),
         });
-        Ok(JavaRun { experiment, options })
+        let notes = own_lines(&Vec::from_iter(files.into_iter().flat_map(|file| file.notes)), options.language);
+        Ok(JavaRun { experiment, options, notes })
     }
 
     /// The programs before their start. `epoch_ms` is the wall clock at [`Instant::ZERO`].
@@ -271,11 +292,13 @@ impl JavaRun {
         lines.extend_from_slice(programs.failure_messages());
         let own = exits.iter().filter(|(.., is_timed)| !is_timed).map(|(_, code, _)| code.unwrap_or(1));
         let exit_code = programs.failure_messages().iter().map(|_| 1).chain(own).find(|code| *code != 0).unwrap_or(0);
-        let stderr: String =
-            lines.iter().map(|line| format!("steplog: {}\n", line.text(self.options.language))).collect();
         // Like the operating system, it keeps the lowest byte.
-        Conclusion { stderr: escape_controls(&stderr), status: exit_code as u8 }
+        Conclusion { stderr: own_lines(&lines, self.options.language), status: exit_code as u8 }
     }
+}
+
+fn own_lines(lines: &[Message], language: Language) -> String {
+    escape_controls(&String::from_iter(lines.iter().map(|line| format!("steplog: {}\n", line.text(language)))))
 }
 
 /// Without trailing zeros.

@@ -64,7 +64,7 @@ impl Experiment {
         let lines = self.programs.iter().flat_map(|program| &program.lines);
         let mut files = self.programs.iter().filter_map(|program| program.source().java()).flat_map(|java| &java.files);
         values.chain(lines).any(|text| Codec::ALL.iter().any(|codec| text.contains(codec.name())))
-            || files.any(|file| may_name_codec(&file.text) || may_name_codec(&file.setup))
+            || files.any(|file| file.texts().any(|text| may_name_codec(text)))
     }
 }
 

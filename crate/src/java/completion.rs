@@ -2,9 +2,8 @@
 
 use serde::Serialize;
 
-use super::driver::Customs;
 use super::syntax::{self, Outline};
-use super::{Library, Source, compiler};
+use super::{Context, Library, Source, compiler};
 use crate::sorting::SharedSort;
 
 pub(super) const CURSOR: &str = "$cursor";
@@ -30,7 +29,7 @@ pub(crate) enum CompletionKind {
 
 impl Library {
     /// What can replace the word at an offset into the first text, in UTF-16 units. Sorted, and not filtered by that word.
-    pub fn complete(&self, sources: &[Source], customs: Customs<'_>, offset: usize) -> Vec<Completion> {
+    pub fn complete(&self, sources: &[Source], context: fn(&Outline<'_>) -> Context, offset: usize) -> Vec<Completion> {
         let Some(Source { text, .. }) = sources.first() else { return Vec::new() };
         let mut units = 0;
         let is_after = |c: char| {
@@ -46,11 +45,12 @@ impl Library {
         let (mut sources, mut found) = (sources.to_vec(), Vec::new());
         for tail in [after.into(), format!("{line};{rest}"), format!("{statement};{rest}"), format!("{closers};")] {
             sources[0].text = head.clone() + &tail;
-            if Outline::of(&sources[0]).is_ok() {
-                self.translate(&sources, customs, &mut |units| {
-                    compiler::complete(units, &sources).map(|all| found = all)
-                })
-                .ok();
+            if let Ok(listings) = self.read(&sources) {
+                let mut contexts = vec![Context::default(); sources.len()];
+                contexts[0] = context(&listings.outlines[0]);
+                listings
+                    .translate(&contexts, &mut |units| compiler::complete(units, &sources).map(|all| found = all))
+                    .ok();
                 break;
             }
         }

@@ -5,21 +5,25 @@ use serde::Serialize;
 use super::fragment::{Listing, words};
 use super::syntax::tree::{Expression, ExpressionKind, Position};
 use super::syntax::{self, Argument};
+use crate::message::Message;
 
 /// The text is parsed again for each.
 const CALLS_MAX: usize = 40;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
 pub(crate) struct Correction {
-    /// The new form of one call, such as `poll(Duration.ofMillis(100))`.
-    pub code: String,
-    /// The whole [`super::Source::text`], with every call of the method corrected.
+    /// Of its button.
+    pub label: Message,
+    /// The whole corrected [`super::Source::text`].
     pub text: String,
+    /// It has values that the reader should choose before it runs.
+    pub needs_edit: bool,
 }
 
-/// The correction for each of the calls, which are in the order of the text.
-pub(super) fn correct(listing: &Listing<'_>, replacement: &str, calls: &[Position]) -> Vec<Option<Correction>> {
+/// The whole corrected text, and the new form of each call. The calls are in the order of the text.
+pub(super) fn correct(listing: &Listing<'_>, replacement: &str, calls: &[Position]) -> (String, Vec<Option<String>>) {
     let (mut text, mut codes) = (listing.source.text.clone(), Vec::new());
     // From the last, so that the positions of the others stay valid.
     for at in calls.iter().take(CALLS_MAX).rev() {
@@ -31,14 +35,13 @@ pub(super) fn correct(listing: &Listing<'_>, replacement: &str, calls: &[Positio
         }));
     }
     if !listing.outline.lacks_imports() {
-        let head = listing.outline.parts.iter().filter(|part| !part.is_setup).take_while(|part| part.class().is_none());
-        let end: usize = head.map(|part| part.text.len()).sum();
         let imports = listing.imports(words(replacement).collect(), &[]);
         if !imports.is_empty() {
-            text.insert_str(end, &format!("\n{}", imports.trim_end()));
+            text.insert_str(listing.outline.head_length(), &format!("\n{}", imports.trim_end()));
         }
     }
-    codes.into_iter().rev().map(|code| Some(Correction { code: code?, text: text.clone() })).collect()
+    codes.reverse();
+    (text, codes)
 }
 
 /// `None` if an argument with an effect would be evaluated twice.

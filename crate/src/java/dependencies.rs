@@ -6,7 +6,7 @@ use crate::sorting::SharedSort;
 
 /// The indexes of those `others` that declare a class which `first` needs, directly or through another: by
 /// identifier, or by its name in a string literal. The earliest of several with one class name wins.
-pub(crate) fn needed_sources(first: &Source, others: &[Source]) -> Vec<usize> {
+fn needed_sources(first: &Source, others: &[Source]) -> Vec<usize> {
     let Ok(first) = Outline::of(first) else { return Vec::new() };
     let others: Vec<Outline<'_>> = others.iter().map(|other| Outline::of(other).unwrap_or_default()).collect();
     let (mut needed, mut pending, mut known) = (Vec::new(), vec![&first], Vec::from_iter(first.classes()));
@@ -40,11 +40,16 @@ pub(crate) fn is_only_classes(setup: &str) -> bool {
 pub(super) fn keep_classes(outlines: &mut [Outline<'_>], library: &Library) {
     for index in 1..outlines.len() {
         let (earlier, [outline, ..]) = outlines.split_at_mut(index) else { continue };
-        let first = &earlier[0];
+        let (first, is_excerpt) = (&earlier[0], outline.lacks_imports() && outline.package.is_none());
         // A text may quote Kafka's `Partitioner`, or have an example class that is called `Producer`.
         let hides = |name: &str, text: &str| {
             earlier.iter().any(|other| other.classes().any(|class| class == name))
                 || library.packages_with(name).any(|package| outline.package.as_deref() == Some(package))
+                || (first.has(&[name, "<"])
+                    && library
+                        .packages_with(name)
+                        .any(|package| first.imports.iter().any(|it| it.path.join(".").starts_with(package)))
+                    && is_excerpt)
                 || (first.lacks_imports()
                     && library.packages_with(name).next().is_some()
                     && (text.starts_with("interface") || first.has(&[name, "<"])))
@@ -56,6 +61,7 @@ pub(super) fn keep_classes(outlines: &mut [Outline<'_>], library: &Library) {
             PartKind::Class { name, head, .. } => !hides(name, &part.text[head.len()..]),
             kind => matches!(kind, PartKind::Package | PartKind::Import),
         });
+        outline.items.retain(|item| item.depth > 1);
         if outline.package.is_none() {
             let expected = outline.classes().find_map(|class| expected_package(first, class));
             outline.package = expected.or_else(|| first.package.clone());
@@ -72,4 +78,9 @@ fn expected_package(user: &Outline<'_>, class: &str) -> Option<String> {
         let package = name.strip_suffix(class)?.strip_suffix('.')?;
         package.split('.').all(is_name).then(|| package.to_string())
     })
+}
+
+/// The source, and those of the others whose classes it needs.
+pub(crate) fn with_dependencies(own: &Source, others: &[Source]) -> Vec<Source> {
+    std::iter::once(own).chain(needed_sources(own, others).into_iter().map(|index| &others[index])).cloned().collect()
 }

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::compiler::{self, Error, Usage};
+use super::compiler::{self, Error, Unresolved, Usage};
 use super::correction::{Correction, correct};
 use super::fragment::{Completed, Context, Listing};
 use super::syntax::tree::{Access, Position, Unit};
@@ -13,7 +13,7 @@ use crate::sorting::SharedSort;
 
 const ERRORS_MAX: usize = 20;
 /// Of all sources, which is about 3,000 lines. Some work grows with its square.
-const TOKENS_MAX: usize = 30_000;
+pub(super) const TOKENS_MAX: usize = 30_000;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -27,6 +27,18 @@ pub(crate) struct CompileError {
     pub message: Message,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub correction: Option<Correction>,
+    #[serde(skip)]
+    pub unresolved: Option<Box<Unresolved>>,
+}
+
+impl CompileError {
+    pub fn at_start(message: Message) -> Vec<CompileError> {
+        vec![CompileError { source: 0, line: 1, column: 1, message, correction: None, unresolved: None }]
+    }
+
+    pub fn at(&self) -> Position {
+        Position { line: self.line, column: self.column }
+    }
 }
 
 /// The class library, parsed once for every compilation.
@@ -35,8 +47,13 @@ pub(crate) struct Library {
     units: Vec<Unit>,
 }
 
-/// Chooses the context of a listing by what it uses. It also gets all listings that are compiled together.
-pub(super) type Customs<'a> = &'a dyn Fn(&Outline<'_>, &[Outline<'_>]) -> Context;
+/// Sources that are compiled together, each in a [`Context`]. Only the first is a program. Of the others only the
+/// classes count, whatever their packages.
+pub(crate) struct Listings<'a> {
+    library: &'a Library,
+    pub sources: &'a [Source],
+    pub outlines: Vec<Outline<'a>>,
+}
 
 type Backend<'a> = dyn FnMut(&[&Unit]) -> Result<(), Vec<Error>> + 'a;
 
@@ -67,47 +84,15 @@ impl Library {
         self.public_classes().filter(move |(_, class)| *class == name).map(|(package, _)| package)
     }
 
-    /// Only the first source is a program. Of the others only the classes count, whatever their packages.
-    pub fn check(&self, sources: &[Source], customs: Customs<'_>) -> Result<Usage, Vec<CompileError>> {
-        let mut usage = Usage::default();
-        self.translate(sources, customs, &mut |units| compiler::check(units, sources).map(|found| usage = found))?;
-        Ok(usage)
-    }
-
-    /// As [`Library::check`], with the code. `None` if it has neither a `main` nor statements of its own.
-    pub fn compile(&self, sources: &[Source], customs: Customs<'_>) -> Result<Option<Bytecode>, Vec<CompileError>> {
-        let mut code = None;
-        self.translate(sources, customs, &mut |units| compiler::compile(units, sources).map(|found| code = found))?;
-        Ok(code)
-    }
-
-    /// Each source as a file that javac accepts, if it compiles.
-    pub fn whole_files(&self, sources: &[Source], customs: Customs<'_>) -> Result<Vec<Source>, Vec<CompileError>> {
-        self.translate(sources, customs, &mut |_| Ok(()))
-    }
-
-    /// Completes the sources to files, and returns those. `compile` gets their trees after the library's.
-    pub(super) fn translate(
-        &self,
-        sources: &[Source],
-        customs: Customs<'_>,
-        compile: &mut Backend<'_>,
-    ) -> Result<Vec<Source>, Vec<CompileError>> {
+    /// Fails with their syntax errors.
+    pub fn read<'a>(&'a self, sources: &'a [Source]) -> Result<Listings<'a>, Vec<CompileError>> {
         let mut outlines =
             all(self.units.len(), sources.iter().map(Outline::of)).map_err(|errors| self.report(errors, &[]))?;
         if outlines.iter().map(|outline| outline.tokens.len()).sum::<usize>() > TOKENS_MAX {
-            let error = Error::new(self.units.len(), Position { line: 1, column: 1 }, message!("java-too-complex"));
-            return Err(self.report(vec![error], &[]));
+            return Err(CompileError::at_start(message!("java-too-complex")));
         }
         dependencies::keep_classes(&mut outlines, self);
-        let listing = |(source, outline)| Listing { source, outline, outlines: &outlines, library: self };
-        let listings: Vec<Listing<'_>> = sources.iter().zip(&outlines).map(listing).collect();
-        let completed: Vec<Completed> =
-            listings.iter().map(|one| one.complete(customs(one.outline, &outlines))).collect();
-        all(self.units.len(), completed.iter().map(|one| syntax::parse(&one.file.text, &one.origins)))
-            .and_then(|units| compile(&Vec::from_iter(self.units.iter().chain(&units))))
-            .map_err(|errors| self.report(errors, &listings))?;
-        Ok(completed.into_iter().map(|one| one.file).collect())
+        Ok(Listings { library: self, sources, outlines })
     }
 
     fn report(&self, mut errors: Vec<Error>, listings: &[Listing<'_>]) -> Vec<CompileError> {
@@ -122,27 +107,77 @@ impl Library {
                 && let Some(listing) = listings.get(reported[first].source)
             {
                 let calls: Vec<Position> = alike.iter().map(|index| errors[*index].at).collect();
-                for (index, correction) in alike.into_iter().zip(correct(listing, replacement, &calls)) {
-                    if let Some((error, correction)) = reported.get_mut(index).zip(correction) {
-                        error.message = message!("java-write-instead", message = error.message, code = correction.code);
-                        error.correction = Some(correction);
-                    } else if let Some(error) = reported.get_mut(index) {
-                        let code = replacement.replace('$', "arg");
-                        error.message = message!("java-write-instead", message = error.message, code);
-                    }
+                let (text, codes) = correct(listing, replacement, &calls);
+                for (index, code) in alike.into_iter().zip(codes) {
+                    let Some(error) = reported.get_mut(index) else { continue };
+                    let label = code.as_ref().map(|code| message!("fragment-change-to", code));
+                    error.correction = label.map(|label| Correction { label, text: text.clone(), needs_edit: false });
+                    let code = code.unwrap_or_else(|| replacement.replace('$', "arg"));
+                    error.message = message!("java-write-instead", message = error.message, code);
                 }
             }
         }
         reported
     }
 
-    fn locate(&self, Error { unit, at: Position { line, column }, message, .. }: &Error) -> CompileError {
+    fn locate(&self, Error { unit, at: Position { line, column }, message, unresolved, .. }: &Error) -> CompileError {
         let (source, line, column, message) = match self.names.get(*unit) {
             Some(file) => (0, 1, 1, message!("java-library-error", file, line, message)),
             None => (unit - self.units.len(), *line, *column.max(&1), message.clone()),
         };
-        CompileError { source, line, column, message, correction: None }
+        CompileError { source, line, column, message, correction: None, unresolved: unresolved.clone() }
     }
+}
+
+impl Listings<'_> {
+    pub fn check(&self, contexts: &[Context]) -> (Usage, Vec<CompileError>) {
+        let mut usage = Usage::default();
+        let result = self.translate(contexts, &mut |units| compiler::check(units, self.sources, &mut usage));
+        (usage, result.err().unwrap_or_default())
+    }
+
+    /// `None` if it has neither a `main` nor statements of its own.
+    pub fn compile(&self, contexts: &[Context]) -> Result<Option<Bytecode>, Vec<CompileError>> {
+        let mut code = None;
+        self.translate(contexts, &mut |units| compiler::compile(units, self.sources).map(|found| code = found))?;
+        Ok(code)
+    }
+
+    /// Each source as a file that javac accepts, if it compiles.
+    pub fn whole_files(&self, contexts: &[Context]) -> Result<Vec<Source>, Vec<CompileError>> {
+        let files = self.translate(contexts, &mut |_| Ok(()))?;
+        Ok(files.into_iter().map(|file| Source { text: syntax::for_javac(&file.text), ..file }).collect())
+    }
+
+    /// Completes the sources to files, and returns those. `compile` gets their trees after the library's.
+    pub(super) fn translate(
+        &self,
+        contexts: &[Context],
+        compile: &mut Backend<'_>,
+    ) -> Result<Vec<Source>, Vec<CompileError>> {
+        let Listings { library, sources, outlines } = self;
+        let listing = |(source, outline)| Listing { source, outline, outlines, library };
+        let listings: Vec<Listing<'_>> = sources.iter().zip(outlines).map(listing).collect();
+        let completed: Vec<Completed> =
+            listings.iter().zip(contexts).map(|(one, context)| one.complete(context)).collect();
+        all(library.units.len(), completed.iter().map(|one| syntax::parse(&one.file.text, &one.origins)))
+            .and_then(|units| compile(&Vec::from_iter(library.units.iter().chain(&units))))
+            .map_err(|errors| library.report(errors, &listings))?;
+        Ok(completed.into_iter().map(|one| one.file).collect())
+    }
+}
+
+/// Replaces the errors of a source that copying has damaged by one, with its repair.
+pub(crate) fn offer_repair(sources: &[Source], mut errors: Vec<CompileError>) -> Vec<CompileError> {
+    if let Some(error) = errors.first_mut()
+        && let Some(text) = sources.get(error.source).and_then(|source| syntax::repaired(&source.text))
+    {
+        error.message = message!("fragment-copied", message = error.message);
+        (error.correction, error.unresolved) =
+            (Some(Correction { needs_edit: false, label: message!("fragment-repair"), text }), None);
+        errors.truncate(1);
+    }
+    errors
 }
 
 /// Every result, or every error. The first result is that of the unit `first`.
@@ -181,7 +216,7 @@ mod tests {
     /// A program compiles only the methods that it reaches, so none would notice a missing import in another.
     #[test]
     fn the_whole_library_compiles() {
-        assert_eq!(library().compile(&[], &|_, _| Context::default()), Ok(None));
+        assert_eq!(library().read(&[]).unwrap().compile(&[]), Ok(None));
     }
 
     /// The order of the directories decides which one an error suggests, and a fragment imports.
@@ -195,8 +230,8 @@ mod tests {
     }
 
     fn compile(library: &Library, statements: &str) -> Bytecode {
-        let customs: Customs<'_> = &|_, _| Context { is_fragment: true, ..Context::default() };
-        library.compile(&[Source::new("Main.java".into(), statements, "")], customs).unwrap().unwrap()
+        let context = Context { is_fragment: true, ..Context::default() };
+        library.read(&[Source::new("Main.java".into(), statements, "")]).unwrap().compile(&[context]).unwrap().unwrap()
     }
 
     #[test]

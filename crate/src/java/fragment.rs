@@ -5,20 +5,32 @@ use super::{Library, Source};
 use crate::sorting::SharedSort;
 
 const INDENT: &str = "    ";
+const OVERRIDE: &str = "@Override";
 
 /// What a fragment may use without declaring it.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Context {
     /// Whether the listing goes into a supplied class.
     pub is_fragment: bool,
     /// Static members of its class.
     pub members: Vec<String>,
     /// The fields among them that `main` closes at its end.
-    pub resources: Vec<&'static str>,
-    /// Names and declarations of further resources. Each is opened before the first statement that uses it.
-    pub locals: Vec<(&'static str, String)>,
+    pub resources: Vec<String>,
+    /// The indexes of the parts that the members replace.
+    pub replaced: Vec<usize>,
+    /// Code to run before the part with an index, or with a greater one after the last statement.
+    pub inserted: Vec<(usize, Inserted)>,
+    /// `main` stores its arguments in the member `args`.
+    pub has_arguments: bool,
     /// The classes to import where the library has several of one name.
     pub preferred: Vec<&'static str>,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) enum Inserted {
+    Statements(String),
+    /// A declaration, whose value is closed after the last statement.
+    Resource(String),
 }
 
 /// A whole file, and where each of its lines is in the listing.
@@ -39,12 +51,13 @@ pub(super) struct Listing<'a> {
 
 impl Listing<'_> {
     /// The listing itself, if that is a whole file.
-    pub fn complete(&self, context: Context) -> Completed {
+    pub fn complete(&self, context: &Context) -> Completed {
         let (outline, mut file) = (self.outline, Completed::default());
         let length: usize = outline.parts.iter().map(|part| part.text.len()).sum();
         let lacks_package =
             outline.package.as_ref().filter(|_| outline.parts.iter().all(|part| part.kind != PartKind::Package));
-        let is_whole = self.source.setup.is_empty() && length == self.source.text.trim_ascii_end().len();
+        let is_whole = outline.parts.iter().all(|part| !part.is_setup && part.ending.is_empty())
+            && length == self.source.text.trim_ascii_end().len();
         let is_public =
             |part: &&Part<'_>| matches!(part.kind, PartKind::Class { head, .. } if head.contains("public "));
         let public = outline.parts.iter().find(is_public).and_then(Part::class);
@@ -66,7 +79,7 @@ impl Listing<'_> {
         }
         file.separate();
         if context.is_fragment {
-            self.add_class(&mut file, &class, &context);
+            self.add_class(&mut file, &class, context);
         } else {
             self.copy(&mut file, 0, |part| part.class().is_some());
         }
@@ -90,7 +103,7 @@ impl Listing<'_> {
             let is_near = |package: &&str| *package == "java.lang" || self.outline.package.as_deref() == Some(package);
             let mut classes = packages.iter().map(|package| format!("{package}.{name}"));
             let class = classes.clone().find(|class| preferred.contains(&class.as_str())).or_else(|| classes.next())?;
-            (!is_imported && !packages.iter().any(is_near) && !self.outline.declares(name))
+            (!is_imported && !packages.iter().any(is_near) && !self.outline.declares_class(name))
                 .then(|| format!("import {class};\n"))
         };
         let mut imports: Vec<String> = names.iter().filter_map(import).collect();
@@ -119,19 +132,22 @@ impl Listing<'_> {
             file.add(1, member);
             file.separate();
         }
-        self.copy(file, 1, |part| part.kind == PartKind::Member || part.class().is_some());
-        // Statements that are only set-up precede the listing's own `main`.
-        let mut own = self.outline.parts.iter().filter(|part| !part.is_setup);
-        let has_statements = own.clone().any(Part::is_statement);
-        let main = own.find(|part| !has_statements && matches!(part.kind, PartKind::Class { has_main: true, .. }));
-        if main.is_some() || self.outline.parts.iter().any(Part::is_statement) {
+        for (index, part) in self.outline.parts.iter().enumerate() {
+            if (part.kind == PartKind::Member || part.class().is_some()) && !context.replaced.contains(&index) {
+                file.copy(1, part);
+            }
+        }
+        if self.outline.main_class().is_some()
+            || self.outline.parts.iter().any(Part::is_statement)
+            || !context.inserted.is_empty()
+        {
             file.separate();
             file.add(1, "void runFragment() throws Exception {");
-            self.add_statements(file, context.locals.iter().collect());
-            if let Some(class) = main.and_then(Part::class) {
-                file.add(2, &format!("{class}.main(new String[0]);"));
-            }
+            self.add_statements(file, context);
             file.add(1, "}\n\npublic static void main(String[] args) throws Exception {");
+            if context.has_arguments {
+                file.add(2, &format!("{name}.args = args;"));
+            }
             match context.resources.join("; ") {
                 resources if resources.is_empty() => file.add(2, &format!("new {name}().runFragment();")),
                 resources => file.add(2, &format!("try ({resources}) {{\n{INDENT}new {name}().runFragment();\n}}")),
@@ -141,14 +157,26 @@ impl Listing<'_> {
         file.add(0, "}");
     }
 
-    fn add_statements(&self, file: &mut Completed, mut unopened: Vec<&(&str, String)>) {
-        let mut depth = 2;
-        for part in self.outline.parts.iter().filter(|part| part.is_statement()) {
-            for (_, declaration) in unopened.extract_if(.., |(name, _)| self.outline.uses(part, name)) {
-                file.add(depth, &format!("try ({declaration}) {{"));
-                depth += 1;
+    /// Statements that are only set-up precede the listing's own `main`.
+    fn add_statements(&self, file: &mut Completed, context: &Context) {
+        let (parts, mut depth) = (&self.outline.parts, 2);
+        for index in 0..=parts.len() {
+            for (_, inserted) in context.inserted.iter().filter(|(before, _)| parts.len().min(*before) == index) {
+                match inserted {
+                    Inserted::Statements(code) => file.add(depth, code),
+                    Inserted::Resource(declaration) => {
+                        file.add(depth, &format!("try ({declaration}) {{"));
+                        depth += 1;
+                    }
+                }
             }
-            file.copy(depth, part);
+            parts.get(index).filter(|part| part.is_statement()).into_iter().for_each(|part| file.copy(depth, part));
+        }
+        if let Some(class) = self.outline.main_class() {
+            file.add(
+                depth,
+                &format!("{class}.main({});", if context.has_arguments { "args" } else { "new String[0]" }),
+            );
         }
         (2..depth).rev().for_each(|depth| file.add(depth, "}"));
     }
@@ -163,14 +191,20 @@ pub(super) fn words(code: &str) -> impl Iterator<Item = &str> {
 }
 
 impl Completed {
-    fn copy(&mut self, depth: usize, Part { kind, text, at, .. }: &Part<'_>) {
+    fn copy(&mut self, depth: usize, Part { kind, text, at, ending, .. }: &Part<'_>) {
         let text = match *kind {
             // A class must be static for Kafka to create it by its name.
-            PartKind::Class { head, is_static: false, .. } if depth > 0 => {
+            PartKind::Class { head, lacks_static: true, .. } if depth > 0 => {
                 format!("{head}static {}", &text[head.len()..])
             }
             PartKind::Class { head, .. } if depth == 0 => {
                 head.replace("static ", "").replace("private ", "") + &text[head.len()..]
+            }
+            // It has been taken out of its class.
+            PartKind::Member
+                if text.split('{').next().is_some_and(|head| head.contains(OVERRIDE) && !head.contains('=')) =>
+            {
+                text.replacen(OVERRIDE, &" ".repeat(OVERRIDE.len()), 1)
             }
             _ => text.to_string(),
         };
@@ -180,6 +214,7 @@ impl Completed {
             self.origins.push(LineOrigin { line: at.line + index, shift: Some(shift) });
             self.file.text.extend([&indent, text, "\n"]);
         }
+        self.add(depth, ending);
     }
 
     /// A supplied line counts as the listing's line before it.

@@ -13,6 +13,7 @@ mod correction;
 mod dependencies;
 mod driver;
 mod fragment;
+mod junit;
 mod machine;
 mod syntax;
 #[cfg(any(test, debug_assertions))]
@@ -21,13 +22,17 @@ mod verifier;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::bytecode::Bytecode;
+pub(crate) use self::compiler::{Reference, ReferenceKind, Role, Unresolved, Usage};
 pub(crate) use self::completion::Completion;
-pub(crate) use self::dependencies::{is_only_classes, needed_sources};
-pub(crate) use self::driver::{CompileError, Library};
-pub(crate) use self::fragment::Context;
+pub(crate) use self::correction::Correction;
+pub(crate) use self::dependencies::{is_only_classes, with_dependencies};
+pub(crate) use self::driver::{CompileError, Library, Listings, offer_repair};
+pub(crate) use self::fragment::{Context, Inserted};
+pub(crate) use self::junit::test_statements;
 pub use self::machine::Location;
 pub(crate) use self::machine::{Caller, Clock, Data, Exit, Host, Machine, Stream, ThreadState};
-pub(crate) use self::syntax::{Outline, erase_members};
+pub(crate) use self::syntax::tree::Position;
+pub(crate) use self::syntax::{Item, ItemKind, Outline, PartKind, erase_members, last_argument};
 
 /// The library's own package, which programs cannot use.
 const INTERNAL_PACKAGE: &str = "steplog";
@@ -45,11 +50,18 @@ pub struct Source {
     /// Its lines are numbered as in `text + "\n" + setup`.
     #[serde(default)]
     pub setup: String,
+    /// Set-up that was written for the names that it lacks. It is kept with the source, so that a link has the same
+    /// program in every release. Its lines are numbered after those of `setup`.
+    #[serde(default)]
+    pub(crate) supplied: String,
+    /// Those of its `main`.
+    #[serde(default)]
+    pub(crate) arguments: Vec<String>,
 }
 
 impl Source {
     pub(crate) fn new(name: String, text: &str, setup: &str) -> Source {
-        Source { name, text: text.into(), setup: setup.into() }
+        Source { name, text: text.into(), setup: setup.into(), ..Source::default() }
     }
 
     /// The same line counted from 1 in `setup`, if it is there.
@@ -57,8 +69,17 @@ impl Source {
         line.checked_sub(self.last_line()).filter(|line| *line > 0)
     }
 
+    pub(crate) fn first_supplied_line(&self) -> u32 {
+        self.last_line() + self.setup.split('\n').count() as u32 + 1
+    }
+
+    /// All of its texts but the name.
+    pub(crate) fn texts(&self) -> impl Iterator<Item = &String> {
+        [&self.text, &self.setup, &self.supplied].into_iter().chain(&self.arguments)
+    }
+
     /// The last line of `text`.
-    fn last_line(&self) -> u32 {
+    pub(crate) fn last_line(&self) -> u32 {
         self.text.split('\n').count() as u32
     }
 }

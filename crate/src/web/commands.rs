@@ -60,6 +60,7 @@ pub struct JavaCommand {
     files: Vec<(String, String)>,
     brokers: usize,
     topics: Vec<String>,
+    args: Vec<String>,
     until_us: Option<f64>,
 }
 
@@ -71,7 +72,7 @@ impl JavaCommand {
         let until = self.until_us.map(|us| Duration::from_us(us as u64));
         let options = JavaOptions::simulated(self.brokers, topics, seed, until, language);
         let joined = |errors: Vec<ReadError>| Message::joined(errors.iter().map(Argument::to_message).collect(), "\n");
-        JavaRun::new(compile_files(&self.files).map_err(joined)?, options)
+        JavaRun::new(compile_files(&self.files, &self.args).map_err(joined)?, options)
     }
 }
 
@@ -97,7 +98,12 @@ pub fn run_java_command(
     let language = language(lang);
     let mut print =
         |stream, text: &str| _ = print.call2(&JsValue::NULL, &text.into(), &(stream == Stream::Error).into());
-    match command.to_rust()?.prepare(seed, language).map(|run| run.simulate(&mut print)) {
+    match command
+        .to_rust()?
+        .prepare(seed, language)
+        .inspect(|run| print(Stream::Error, &run.notes))
+        .map(|run| run.simulate(&mut print))
+    {
         Err(why) => output_to_js(Output::error(ExitStatus::Invalid, &why.text(language))),
         Ok(Err(why)) => output_to_js(Output::error(ExitStatus::Failed, &why.to_message().text(language))),
         Ok(Ok(Conclusion { stderr, status })) => {

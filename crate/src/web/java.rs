@@ -20,9 +20,10 @@ pub struct JavaSources(Vec<Source>);
 #[derive(Serialize, Tsify)]
 pub struct CreatedConfig(Vec<(String, String)>);
 
+/// `earlier` is how many of the other sources precede the program in a text. Without it, only the customary names are supplied.
 #[wasm_bindgen(js_name = checkJava)]
-pub fn check_java(sources: Ts<JavaSources>) -> Result<Ts<JavaCheck>> {
-    to_js(JavaCheck::of(sources.to_rust()?.0))
+pub fn check_java(sources: Ts<JavaSources>, earlier: Option<usize>) -> Result<Ts<JavaCheck>> {
+    to_js(JavaCheck::in_text(sources.to_rust()?.0, earlier))
 }
 
 /// The sources of a check without errors, as files that javac accepts.

@@ -308,3 +308,18 @@ fn a_program_that_only_computes_says_so_before_its_limit() {
     }
     assert!(playground.idle("Busy").contains("computing without waiting"));
 }
+
+#[test]
+fn a_link_and_an_exported_file_keep_the_supplied_names_and_the_arguments() {
+    let text = r#"System.out.println(kafkaProducer.send(new ProducerRecord<>(topic, "v")).get() + args[1]);"#;
+    let own = serde_json::from_value(json!({ "name": "Listing.java", "text": text, "arguments": ["", "/~"] })).unwrap();
+    let files =
+        serde_json::from_value(serde_json::to_value(JavaCheck::of(vec![own])).unwrap()["sources"].take()).unwrap();
+    let mut playground = Playground::open(SINGLE);
+    assert_eq!(
+        playground.act(Control::RunJava { name: "p".into(), files }).wait(2_000).printed("p"),
+        ["my-topic-0@0/~"]
+    );
+    playground.assert_link_replays(SINGLE);
+    assert_eq!(export::run(&playground.0.export_toml().unwrap()).1.printed("p"), playground.printed("p"));
+}

@@ -14,6 +14,7 @@ import { printOutput } from "./output.js";
 export interface JavaOptions {
   brokers: number;
   topics: string[];
+  args: string[];
   seed: bigint | undefined;
   untilUs: number | undefined;
   lang: Language;

@@ -30,13 +30,14 @@ A Java program exits with its own status, or with 0 if it gets Ctrl-C at --until
       return runJava(positionals, {
         brokers: integer("--brokers", brokers, 0, 2 ** 31),
         topics,
+        args: values.arg ?? [],
         seed,
         untilUs,
         lang,
         others,
       });
     }
-    const [[name, extra], [forJava]] = [positionals, given(["brokers", "topic"])];
+    const [[name, extra], [forJava]] = [positionals, given(["brokers", "topic", "arg"])];
     if (extra !== undefined) throw new UsageError((say) => say.unexpectedArgument(extra));
     if (name === undefined) throw new UsageError((say) => say.expectedExperiment("steplog run hello"));
     if (forJava !== undefined) throw new UsageError((say) => say.forJavaFiles(forJava));

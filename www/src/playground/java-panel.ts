@@ -17,6 +17,7 @@ import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { shared } from "../theme.js";
+import { preparationStyles, preparationView } from "../views/java/preparation.js";
 import "../views/java/process-view.js";
 import { completeFiles, javaOutput, positionText, resultStyles } from "../views/java/results.js";
 import { ChangingButtons } from "./changing-buttons.js";
@@ -51,9 +52,12 @@ export class StepJavaPanel extends LitElement {
   @property({ attribute: false }) saved!: SavedWork;
   @property() language: Language = "en";
   @state() private errors: ListedError[] = [];
+  /** Of the last compilation. */
+  @state() private check: JavaCheck | undefined;
   @state() private files: Source[] | undefined;
   readonly #buttons = new ChangingButtons(this, ".actions button");
   #editor: CodeEditor | undefined;
+  #args: string[] = [];
   /** Whose text the editor has. */
   #edited: { programs: JavaPrograms; name: string } | undefined;
 
@@ -62,6 +66,7 @@ export class StepJavaPanel extends LitElement {
     terminalStyles,
     outputBoxStyles,
     resultStyles,
+    preparationStyles,
     editorStyles,
     exerciseStyles,
     css`
@@ -97,6 +102,12 @@ export class StepJavaPanel extends LitElement {
       .icon {
         width: 14px;
         fill: currentColor;
+      }
+      .preparation {
+        flex: none;
+        max-height: 30%;
+        padding-inline: 10px;
+        overflow: auto;
       }
       ul {
         flex: none;
@@ -152,6 +163,7 @@ export class StepJavaPanel extends LitElement {
     const parent = root?.querySelector(".text");
     if (!root || !parent || (this.#edited?.programs === programs && this.#edited.name === name)) return;
     this.#edited = { programs, name };
+    this.#args = [...(programs.process(name)?.files[0]?.arguments ?? [])];
     this.#editor?.destroy();
     this.#editor = new CodeEditor({
       root,
@@ -160,7 +172,7 @@ export class StepJavaPanel extends LitElement {
       label: name,
       syntax: java,
       complete: (context) => this.#completions(context),
-      check: () => this.#diagnostics(checkJava(this.#sources)),
+      check: () => this.#diagnostics(this.#checkText()),
       run: () => void this.#attempt(() => (this.exercise ? this.#check(this.exercise) : this.#start(false))),
       changed: () => this.#saveText(),
     });
@@ -171,10 +183,7 @@ export class StepJavaPanel extends LitElement {
   /** The edited text, and the files whose classes its last start used. */
   get #sources(): Source[] {
     const [own, ...others] = this.programs.process(this.name)?.files ?? [];
-    return [
-      { name: own?.name ?? `${this.name}.java`, text: this.#editor?.text ?? "", setup: own?.setup ?? "" },
-      ...others,
-    ];
+    return [{ name: `${this.name}.java`, ...own, text: this.#editor?.text ?? "", arguments: this.#args }, ...others];
   }
 
   /** The program's text at the position of the run. */
@@ -186,6 +195,24 @@ export class StepJavaPanel extends LitElement {
     this.saved.java.set(this.name, this.#editor?.text ?? "");
     this.files = undefined;
     this.requestUpdate();
+  }
+
+  /** A program of the experiment gets only the customary names. */
+  #checkText(): JavaCheck {
+    return (this.check = checkJava(this.#sources, this.programs.reruns(this.name) ? undefined : 0));
+  }
+
+  #preparation(button: Button): unknown {
+    const { check, programs, name, language } = this;
+    if (!check) return nothing;
+    const actions = {
+      button,
+      compile: () => this.#compile(),
+      start: (sources: Source[]) => programs.start(name, sources, false),
+      args: this.#args,
+    };
+    const onlyNotes = { ...check, customary: [], demos: [], takesArguments: false };
+    return preparationView(programs.reruns(name) ? onlyNotes : check, actions, language);
   }
 
   #diagnostics({ errors, sources }: JavaCheck): Diagnostic[] {
@@ -202,7 +229,7 @@ export class StepJavaPanel extends LitElement {
       const offer =
         correction && source === 0
           ? html`<button @click=${() => (editor.text = correction.text)}>
-              ${withInlineCode(text.correct(correction.code))}
+              ${withInlineCode(correction.label[this.language])}
             </button>`
           : nothing;
       const where = `${positionText(error, sources, text)}:`;
@@ -220,7 +247,7 @@ export class StepJavaPanel extends LitElement {
 
   /** Undefined if it has errors. */
   #compile(): JavaCheck | undefined {
-    const check = checkJava(this.#sources);
+    const check = this.#checkText();
     const [first] = this.#diagnostics(check);
     if (first) this.#editor?.goTo(first.from);
     return first ? undefined : check;
@@ -350,7 +377,8 @@ export class StepJavaPanel extends LitElement {
             ></step-java>`
           : nothing
       }
-      ${errorList(this.errors, this.#editor, language)} ${exercise ? nothing : this.#draftNote(button)}
+      ${errorList(this.errors, this.#editor, language)} ${stepped === undefined ? this.#preparation(button) : nothing}
+      ${exercise ? nothing : this.#draftNote(button)}
       ${hasOutput ? javaOutput(process, programs.isPlaying, language) : html`<p class="interpreter">${text.interpreter}</p>`}`;
   }
 }

@@ -43,11 +43,11 @@ export function programName({ code }: CodeBlock, word: string): string {
 }
 
 /** The block, and then the others with the nearest earlier one first, since a text may revise a class. */
-export function sourcesOf({ code, text }: CodeBlock): Source[] {
+export function sourcesOf({ code, text }: CodeBlock, args: string[]): [sources: Source[], earlier: number] {
   const all = javaBlocks();
   const index = all.findIndex(({ block }) => block.code === code);
   const source = (name: string, text: string, setup = ""): Source => ({ name: `${name}.java`, text, setup });
   const others = all.map(({ block: { text }, setup }) => source(className(text) ?? FRAGMENT, text, setup));
   const own = source(mainClass(text) ?? FRAGMENT, text, all[index]?.setup);
-  return [own, ...others.slice(0, index).reverse(), ...others.slice(index + 1)];
+  return [[{ ...own, arguments: args }, ...others.slice(0, index).reverse(), ...others.slice(index + 1)], index];
 }

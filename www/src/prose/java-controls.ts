@@ -11,6 +11,7 @@ import { languageOf } from "../messages/language.js";
 import { withInlineCode } from "../playground/inline-code.js";
 import { isAlive, startButtons, type JavaPrograms } from "../playground/java-programs.js";
 import type { JavaWatcher, StepPlayground } from "../playground/playground.js";
+import { preparationStyles, preparationView } from "../views/java/preparation.js";
 import "../views/java/process-view.js";
 import type { StepJava } from "../views/java/process-view.js";
 import { completeFiles, javaOutput, positionText, resultStyles } from "../views/java/results.js";
@@ -22,16 +23,18 @@ const HIDDEN = { position: "fixed", visibility: "hidden" };
 
 @customElement("step-java-controls")
 export class JavaControls extends BlockControls implements JavaWatcher {
-  /** Of the last compilation, unless its program has started. */
+  /** Of the last compilation. */
   @state() private check: JavaCheck | undefined;
   @state() private files: Source[] | undefined;
   #watched: StepPlayground | undefined;
   /** It stays when the listing is edited, so that the next start replaces the program. */
   #name = "";
+  readonly #args: string[] = [];
 
   static override styles = [
     BlockControls.styles,
     resultStyles,
+    preparationStyles,
     css`
       step-java {
         max-height: 480px;
@@ -88,19 +91,23 @@ export class JavaControls extends BlockControls implements JavaWatcher {
   /** Undefined if it has errors. */
   async #compile(): Promise<JavaCheck | undefined> {
     const { checkJava } = await this.waitFor(loadJava());
-    this.check = checkJava(sourcesOf(this.block));
+    this.check = checkJava(...sourcesOf(this.block, this.#args));
     return this.check.errors.length > 0 ? undefined : this.check;
   }
 
   protected override async start(steps = false): Promise<void> {
     this.files = undefined;
     const check = await this.#compile();
-    if (!check?.canRun) return;
-    const playground = await this.openPlayground();
+    if (check?.canRun) await this.#run(check.sources, steps);
+  }
+
+  async #run(sources: Source[], steps = false): Promise<void> {
+    const [{ check }, playground] = [this, await this.openPlayground()];
     this.clear();
+    this.check = check;
     this.#name ||= programName(this.block, javaMessages[languageOf(this)].listing);
     (this.#watched = playground).javaWatchers.add(this);
-    await playground.java?.start(this.#name, check.sources, steps);
+    await playground.java?.start(this.#name, sources, steps);
   }
 
   protected override edit(replacement?: string): void {
@@ -146,7 +153,6 @@ export class JavaControls extends BlockControls implements JavaWatcher {
     const toggleFiles = async (): Promise<void> => {
       const check = this.files ? undefined : await this.#compile();
       this.files = check && (await loadJava()).jvmFiles(check.sources);
-      if (this.files) this.check = undefined;
     };
     return html`${this.#programs?.buttons(this.#name, start, this.button, language) ?? startButtons(start, this.button, language)}
     ${this.button(javaMessages[language].completeFile, toggleFiles, "link")}`;
@@ -155,6 +161,12 @@ export class JavaControls extends BlockControls implements JavaWatcher {
   protected override below(): TemplateResult {
     const [language, { check, files }, programs] = [languageOf(this), this, this.#programs];
     const [text, process] = [javaMessages[language], programs?.process(this.#name)];
+    const actions = {
+      button: this.button,
+      compile: () => this.#compile(),
+      start: this.#run.bind(this),
+      args: this.#args,
+    };
     const errors = check?.errors.map((error) => this.#error(error, check.sources)) ?? [];
     return html`${
       errors.length > 0
@@ -164,6 +176,7 @@ export class JavaControls extends BlockControls implements JavaWatcher {
         : nothing
     }
     ${check && !check.canRun && errors.length === 0 ? html`<p class="interpreter" role="status">${text.classesOnly}</p>` : nothing}
+    ${check && !this.#isStepped ? preparationView(check, actions, language) : nothing}
     ${files ? completeFiles(files, language) : nothing}
     ${
       programs && process && (errors.length === 0 || isAlive(process))
@@ -178,7 +191,7 @@ export class JavaControls extends BlockControls implements JavaWatcher {
     const text = javaMessages[language];
     const correct = (corrected: string) => (): Promise<void> => {
       this.edit(corrected);
-      return this.start();
+      return correction?.needsEdit ? Promise.resolve() : this.start();
     };
     // A correction would replace what the reader has typed since the compilation.
     const isCurrent = source === 0 && this.isConnected && sources[0]?.text === this.block.text;
@@ -187,7 +200,7 @@ export class JavaControls extends BlockControls implements JavaWatcher {
     return html`<li>
       ${positionText(error, sources, text)}: ${withInlineCode(message[language])}
       ${line ? html`<pre>${line}</pre>` : nothing}
-      ${correction && isCurrent ? this.button(withInlineCode(text.correct(correction.code)), correct(correction.text)) : nothing}
+      ${correction && isCurrent ? this.button(withInlineCode(correction.label[language]), correct(correction.text)) : nothing}
     </li>`;
   }
 }

@@ -2,12 +2,11 @@
 
 import { CodeBlock } from "../code-block.js";
 import { KAFKA_COMMAND } from "../kafka-command.js";
+import { isPlainKafkaJava } from "./plain-java.js";
 import { ALL_BLOCKS, type StepCommand } from "./step-command.js";
 
 const SHELL =
   /^(sh|bash|zsh|shell(-?session|script)?|console|terminal|cmd|bat|batch|dos|powershell|text|txt|plain(text)?|none|default)$/;
-
-const KAFKA_JAVA = /kafka|producer|consumer|admin|partitioner|serializer|\bvoid\s+main\b/i;
 
 /** What JSX and Python-Markdown write for the attribute without a value. */
 const NO_VALUE = ["true", ALL_BLOCKS];
@@ -40,7 +39,7 @@ export function addControls(): void {
     const lab = scope?.getAttribute(ALL_BLOCKS) ?? "off";
     if (lab === "off" || controls.has(pre)) continue;
     const { language = "sh", text, isSetup, frame } = new CodeBlock(pre);
-    if (!(language === "java" ? KAFKA_JAVA.test(text) && !isSetup : SHELL.test(language) && KAFKA_COMMAND.test(text)))
+    if (!(language === "java" ? isPlainKafkaJava(text) && !isSetup : SHELL.test(language) && KAFKA_COMMAND.test(text)))
       continue;
     const command = Object.assign(document.createElement("step-command") as StepCommand, {
       pre,

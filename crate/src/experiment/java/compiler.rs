@@ -2,27 +2,26 @@
 //!
 //! Results are cached, because a replay executes the control that started a program again.
 
-use std::cell::{Cell, OnceCell, RefCell};
+use std::cell::{OnceCell, RefCell};
 use std::collections::VecDeque;
 use std::sync::{Arc, OnceLock};
 
-use super::customs::{HANDLER_CLASS, Runtime, customs};
+use super::Config;
+use super::customary::{Analysis, Customs, Runtime, client_kind, plain_context};
+use super::demos::{Demo, demos};
+use super::settings::{ListedSetting, listed_settings};
 use crate::experiment::ClientKind;
-use crate::java::{Bytecode, CompileError, Completion, Library, Source};
+use crate::java::{Bytecode, CompileError, Completion, Library, Source, offer_repair};
 use crate::message::{Message, message};
+#[cfg(not(target_arch = "wasm32"))]
 use crate::ordered::BTreeMap;
 
 /// More than a chapter has listings.
 const CACHED_MAX: usize = 48;
 
 /// In the order in which a program with several clients is named after one.
-const CLIENT_CLASSES: [(&str, ClientKind); 3] = [
-    ("org.apache.kafka.clients.consumer.KafkaConsumer", ClientKind::Consumer),
-    ("org.apache.kafka.clients.consumer.KafkaShareConsumer", ClientKind::ShareConsumer),
-    ("org.apache.kafka.clients.producer.KafkaProducer", ClientKind::Producer),
-];
+const KINDS: [ClientKind; 3] = [ClientKind::Consumer, ClientKind::ShareConsumer, ClientKind::Producer];
 
-type Config = BTreeMap<String, String>;
 type Compiled = Result<Arc<Compilation>, Vec<CompileError>>;
 
 thread_local! {
@@ -40,7 +39,12 @@ pub(crate) struct Compilation {
     pub kind: ClientKind,
     /// It uses the supplied `handle(record)`.
     pub calls_handle: bool,
-    pub(super) takes_config: bool,
+    /// It reads the arguments of `main`.
+    pub takes_arguments: bool,
+    pub settings: Vec<ListedSetting>,
+    /// Empty if it can run.
+    pub demos: Vec<Demo>,
+    pub(super) customs: Customs,
     input: Arc<Input>,
     code: OnceLock<Result<Arc<Bytecode>, Vec<CompileError>>>,
 }
@@ -53,35 +57,48 @@ struct Input {
 
 impl Compilation {
     fn new(library: &Library, input: &Arc<Input>) -> Compiled {
-        let (Input { files, config }, takes_config) = (&**input, Cell::new(false));
-        let usage =
-            library.check(files, &|listing, all| customs(listing, all, config, &takes_config, Runtime::Interpreter))?;
-        let calls = |class: &str| usage.classes.iter().any(|called| called == class);
+        let listings = library.read(&input.files)?;
+        let (Some(source), Some(outline)) = (input.files.first(), listings.outlines.first()) else {
+            return Err(no_main());
+        };
+        let analysis = Analysis::of(&listings);
+        if !analysis.errors.is_empty() {
+            return Err(analysis.errors);
+        }
+        let (usage, mut customs) = (&analysis.usage, analysis.customs(&listings, &input.config, Runtime::Interpreter));
+        let lines = Message::list(outline.ellipses.iter().map(Message::verbatim).collect());
+        customs.notes.extend((!outline.ellipses.is_empty()).then(|| message!("fragment-ellipsis", lines)));
+        customs.notes.extend(outline.is_cut_off().then(|| message!("fragment-cut-off")));
+        let creates = |kind: &ClientKind| {
+            customs.clients.contains(kind)
+                || usage.references.iter().any(|it| it.is_constructor() && client_kind(&it.owner) == Some(*kind))
+        };
         Ok(Arc::new(Compilation {
-            can_run: usage.has_main,
-            kind: CLIENT_CLASSES.into_iter().find(|(class, _)| calls(class)).map_or(ClientKind::Admin, |it| it.1),
-            calls_handle: calls(HANDLER_CLASS),
-            takes_config: takes_config.get(),
+            can_run: analysis.can_run(),
+            kind: KINDS.into_iter().find(creates).unwrap_or(ClientKind::Admin),
+            calls_handle: analysis.calls_handle(),
+            takes_arguments: analysis.can_run() && outline.mentioned.contains(&"args"),
+            settings: listed_settings(source, &usage.references),
+            demos: if analysis.can_run() { Vec::new() } else { demos(outline, usage) },
+            customs,
             input: Arc::clone(input),
             code: OnceLock::new(),
         }))
     }
 
     pub fn code(&self) -> Result<Arc<Bytecode>, Vec<CompileError>> {
-        let Input { files, config } = &*self.input;
-        let generate = |library: &Library| {
-            library
-                .compile(files, &|listing, all| customs(listing, all, config, &Cell::default(), Runtime::Interpreter))
-        };
-        self.code.get_or_init(|| with_library(generate).map_err(at_start)??.map(Arc::new).ok_or_else(no_main)).clone()
+        let generate = |library: &Library| library.read(&self.input.files)?.compile(&self.customs.contexts);
+        self.code
+            .get_or_init(|| with_library(generate).map_err(CompileError::at_start)??.map(Arc::new).ok_or_else(no_main))
+            .clone()
     }
 }
 
 fn no_main() -> Vec<CompileError> {
-    at_start(message!("file-java-no-main"))
+    CompileError::at_start(message!("file-java-no-main"))
 }
 
-fn with_library<T>(read: impl FnOnce(&Library) -> T) -> Result<T, Message> {
+pub(super) fn with_library<T>(read: impl FnOnce(&Library) -> T) -> Result<T, Message> {
     LIBRARY.with(|cell| match cell.get() {
         Some(library) => Ok(read(library)),
         None => {
@@ -90,10 +107,6 @@ fn with_library<T>(read: impl FnOnce(&Library) -> T) -> Result<T, Message> {
             Ok(read(cell.get_or_init(|| library)))
         }
     })
-}
-
-pub(super) fn at_start(message: Message) -> Vec<CompileError> {
-    vec![CompileError { source: 0, line: 1, column: 1, message, correction: None }]
 }
 
 /// The first file is the program. The customary `props` have `config`.
@@ -105,7 +118,8 @@ pub(crate) fn compile(files: &[Source], config: &Config) -> Compiled {
         return compiled;
     }
     let input = Arc::new(Input { files: files.to_vec(), config: config.clone() });
-    let compiled = with_library(|library| Compilation::new(library, &input)).map_err(at_start)?;
+    let compiled = with_library(|library| Compilation::new(library, &input)).map_err(CompileError::at_start)?;
+    let compiled = compiled.map_err(|errors| offer_repair(files, errors));
     CACHE.with_borrow_mut(|cache| {
         cache.truncate(CACHED_MAX - 1);
         cache.push_front((input, compiled.clone()));
@@ -116,7 +130,8 @@ pub(crate) fn compile(files: &[Source], config: &Config) -> Compiled {
 /// Each listing as a file that javac accepts, if they compile. Empty if one cannot be parsed.
 pub(crate) fn jvm_files(files: &[Source], config: &Config) -> Vec<Source> {
     let files = with_library(|library| {
-        library.whole_files(files, &|listing, all| customs(listing, all, config, &Cell::default(), Runtime::Jvm))
+        let listings = library.read(files)?;
+        listings.whole_files(&Analysis::of(&listings).customs(&listings, config, Runtime::Jvm).contexts)
     });
     files.ok().and_then(Result::ok).unwrap_or_default()
 }
@@ -125,7 +140,9 @@ pub(crate) fn jvm_files(files: &[Source], config: &Config) -> Vec<Source> {
 pub(crate) fn executable(files: &[Source], config: &Config, fixed: &Config) -> Compiled {
     let compiled = compile(files, config)?;
     match config.keys().find(|key| !fixed.contains_key(*key)) {
-        Some(key) if !compiled.takes_config => Err(at_start(message!("file-java-ignores-config", key))),
+        Some(key) if !compiled.customs.takes_config => {
+            Err(CompileError::at_start(message!("file-java-ignores-config", key)))
+        }
         _ if compiled.can_run => Ok(compiled),
         _ => Err(no_main()),
     }
@@ -133,15 +150,7 @@ pub(crate) fn executable(files: &[Source], config: &Config, fixed: &Config) -> C
 
 /// What an editor offers at a UTF-16 offset of the first file.
 pub(crate) fn completions(files: &[Source], offset: usize) -> Vec<Completion> {
-    let (config, takes_config) = (Config::new(), Cell::default());
-    let found = with_library(|library| {
-        library.complete(
-            files,
-            &|listing, all| customs(listing, all, &config, &takes_config, Runtime::Interpreter),
-            offset,
-        )
-    });
-    found.unwrap_or_default()
+    with_library(|library| library.complete(files, plain_context, offset)).unwrap_or_default()
 }
 
 /// The classes that a program can name, by package.

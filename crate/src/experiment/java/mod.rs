@@ -1,18 +1,27 @@
 //! An experiment's programs in Java: those that are written in it, and the translation of the others.
 
 mod compiler;
-mod customs;
+mod customary;
+mod demos;
+mod listing;
+mod settings;
+mod supply;
 
-use self::compiler::at_start;
+use self::compiler::compile;
+pub(crate) use self::compiler::completions;
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use self::compiler::library_classes;
-pub(crate) use self::compiler::{Compilation, compile, completions, executable, jvm_files};
+pub(crate) use self::compiler::{Compilation, executable, jvm_files};
+pub use self::listing::JavaCheck;
+pub(crate) use self::listing::needed;
 use super::{Client, Experiment};
 use crate::java::{CompileError, Source, erase_members};
 use crate::message::message;
 use crate::ordered::BTreeMap;
 use crate::script::QueryKind;
 use crate::script::program::{JavaListing, JavaProgram, Program, Surroundings};
+
+type Config = BTreeMap<String, String>;
 
 impl Experiment {
     /// A client's script in Java. `None` for an unknown client, a raw client, or a client without a script.
@@ -57,7 +66,7 @@ impl Experiment {
     /// that a run can supply its own.
     pub(crate) fn without_jvm_stand_ins(&self, client: &str, text: &str) -> String {
         let Some(program) = self.java_program(client) else { return text.to_owned() };
-        let stand_ins = customs::jvm_stand_ins(&program.with_fixed(&self.java_config(client)));
+        let stand_ins = customary::jvm_stand_ins(&program.with_fixed(&self.java_config(client)));
         erase_members(&erase_members(text, &stand_ins), &program.files[0].setup)
     }
 
@@ -79,10 +88,10 @@ impl Experiment {
         let config = self.java_config(client);
         let program = self.programs.iter_mut().find(|program| program.client == client);
         let Some((mut java, program)) = program.and_then(|it| Some((it.source().java()?.clone(), it))) else {
-            return Err(at_start(message!("control-not-java", name = client)));
+            return Err(CompileError::at_start(message!("control-not-java", name = client)));
         };
         text.clone_into(&mut java.files[0].text);
-        if !compile(&java.files, &config)?.takes_config {
+        if !compile(&java.files, &config)?.customs.takes_config {
             let is_own = |known: &&mut Client| known.name == client || Some(&known.name) == java.producer.as_ref();
             self.clients.iter_mut().filter(is_own).for_each(|known| known.config.clear());
         }

@@ -11,7 +11,8 @@ use crate::script::program::{HANDLED, JavaProgram, Program};
 use crate::script::syntax::{ParseError, is_result_name};
 use crate::script::{Names, QueryKind};
 
-const DEPENDENT_KEYS: [&str; 12] = [
+const DEPENDENT_KEYS: [&str; 13] = [
+    "args",
     "setup",
     "classes",
     "start_at",
@@ -40,6 +41,7 @@ pub(super) fn read<'a>(
             |section, key| if section.is_text(key) { Ok(vec![section.text(key)?]) } else { section.texts(key) },
         );
     let setup = section.given("setup", Section::text);
+    let arguments = section.given("args", Section::texts).unwrap_or_default();
     let classes = section.given("classes", Section::texts).unwrap_or_default();
     let mut time = |key| section.given(key, |section, key| section.duration(key, None)).map(|at| at.value);
     let (start_at, stop_at) = (time("start_at").unwrap_or(Duration::ZERO), time("stop_at"));
@@ -67,6 +69,7 @@ pub(super) fn read<'a>(
     let file = |text: &str, setup| java::Source::new(format!("{}.java", client.name), text, setup);
     let mut files =
         vec![file(&parts.iter().map(|part| part.value).collect::<String>(), setup.map_or("", |setup| setup.value))];
+    files[0].arguments = arguments.iter().map(|argument| argument.value.to_owned()).collect();
     files.extend(classes.iter().map(|class| file(class.value, "")));
     let setting = |key: At<&str>| {
         let value = client.config.get(key.value).cloned();

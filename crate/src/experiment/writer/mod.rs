@@ -233,8 +233,12 @@ impl Writer {
         if !fixed.is_empty() {
             self.value("fixed", list(fixed.keys().map(|key| string(key))));
         }
-        if !own.setup.is_empty() {
-            self.value("setup", multiline(own.setup.trim_end()));
+        if !own.arguments.is_empty() {
+            self.value("args", list(own.arguments.iter().map(|argument| string(argument))));
+        }
+        let setup = [&*own.supplied, &own.setup].concat();
+        if !setup.is_empty() {
+            self.value("setup", multiline(setup.trim_end()));
         }
         self.value("java", multiline(own.text.trim_end()));
         if !classes.is_empty() {

@@ -17,8 +17,11 @@ mod resolver;
 mod symbols;
 mod translate;
 mod typing;
+mod usage;
 
-use self::emitter::{Body, Emitter};
+pub(crate) use self::usage::{DeclaredClass, Reference, ReferenceKind, Role, Unresolved, Usage};
+
+use self::emitter::Emitter;
 use self::symbols::{ClassId, Symbols};
 use self::translate::{Findings, Translator};
 use self::typing::{CLASS_STEPS, Inference, Variables};
@@ -27,35 +30,27 @@ use super::bytecode::Bytecode;
 use super::completion::Completion;
 use super::syntax::tree::{ClassDeclaration, Name, Position, Unit};
 use crate::message::{Message, message};
-
-/// What the code of a valid program refers to.
-#[derive(Debug, Default)]
-pub(crate) struct Usage {
-    pub has_main: bool,
-    /// The full names of the library's classes whose constructors or static methods it calls.
-    pub classes: Vec<String>,
-}
+use crate::sorting::SharedSort;
 
 /// Finds a program's errors. It is much faster than [`compile`], because it compiles no function of the library.
-pub(super) fn check(units: &[&Unit], files: &[Source]) -> Result<Usage, Vec<Error>> {
+pub(super) fn check(units: &[&Unit], files: &[Source], usage: &mut Usage) -> Result<(), Vec<Error>> {
     let no_members = ClassDeclaration::default();
     let mut compiler = Compiler::new(units, files, &no_members)?;
-    let skipped = compiler.compile_reachable(Scope::Program);
-    compiler.report()?;
-    let symbols = &compiler.symbols;
-    let class_of = |body| {
-        let Body::Method(id) = body else { return None };
-        let method = symbols.method(id);
-        (method.is_static() || method.declaration.result.is_none()).then(|| symbols.class(method.owner).name.clone())
-    };
-    Ok(Usage { has_main: symbols.main_method().is_some(), classes: skipped.into_iter().filter_map(class_of).collect() })
+    compiler.compile_reachable(Scope::Program);
+    let (symbols, mut references) = (&compiler.symbols, std::mem::take(&mut compiler.findings.references));
+    // A lambda is compiled once for each overload that might take it.
+    references.shared_sort_by_key(|reference| (reference.source, reference.at));
+    references.dedup_by_key(|reference| (reference.source, reference.at, reference.kind));
+    *usage = Usage { has_main: symbols.main_method().is_some(), references, classes: DeclaredClass::all(symbols) };
+    compiler.report()
 }
 
 /// The last of `units` are those of `files`. The first file's `main` starts the program, if it has one.
 pub(super) fn compile(units: &[&Unit], files: &[Source]) -> Result<Option<Bytecode>, Vec<Error>> {
     let no_members = ClassDeclaration::default();
     let mut compiler = Compiler::new(units, files, &no_members)?;
-    let (known, start) = translate::entry_points(&mut compiler.translator()).map_err(|error| vec![error])?;
+    let arguments = files.first().map_or(&[][..], |file| &file.arguments);
+    let (known, start) = translate::entry_points(&mut compiler.translator(), arguments).map_err(|error| vec![error])?;
     compiler.compile_reachable(Scope::WithLibrary);
     compiler.report()?;
     Ok(start.map(|start| compiler.emitter.finish(&compiler.symbols, known, start)))
@@ -77,13 +72,14 @@ pub(super) struct Error {
     pub message: Message,
     /// For a call of a removed method: the call that replaces it, with `$1` for the first argument.
     pub replacement: Option<Name>,
+    pub unresolved: Option<Box<Unresolved>>,
 }
 
 type Checked<T> = Result<T, Error>;
 
 impl Error {
     pub fn new(unit: usize, at: Position, message: Message) -> Error {
-        Error { unit, at, message, replacement: None }
+        Error { unit, at, message, replacement: None, unresolved: None }
     }
 
     fn missing_in_library(name: &str) -> Error {
@@ -135,9 +131,7 @@ impl<'a> Compiler<'a> {
         if errors.is_empty() { Ok(()) } else { Err(errors) }
     }
 
-    /// Returns the functions that it has reached outside the scope.
-    fn compile_reachable(&mut self, scope: Scope) -> Vec<Body> {
-        let mut skipped = Vec::new();
+    fn compile_reachable(&mut self, scope: Scope) {
         while self.findings.completions.as_ref().is_none_or(Vec::is_empty) {
             while let Some(class) = self.findings.unchecked.pop() {
                 self.findings.errors.extend(typing::check_class(&self.symbols, class));
@@ -145,7 +139,6 @@ impl<'a> Compiler<'a> {
             }
             let Some((body, number)) = self.emitter.next_pending(&self.symbols) else { break };
             if scope == Scope::Program && self.symbols.is_library_class(body.class(&self.symbols)) {
-                skipped.push(body);
                 continue;
             }
             match translate::function(&mut self.translator(), body) {
@@ -163,7 +156,6 @@ impl<'a> Compiler<'a> {
                 }
             }
         }
-        skipped
     }
 }
 

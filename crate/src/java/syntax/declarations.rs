@@ -3,7 +3,7 @@
 use std::mem::take;
 
 use super::tree::*;
-use super::{DEPTH_MAX, Parsed, Parser, implied};
+use super::{DEPTH_MAX, ItemKind, Parsed, Parser, implied};
 use crate::message::message;
 
 /// A member is found by a linear search.
@@ -146,17 +146,21 @@ impl Parser<'_> {
             let constructor = implied::canonical_constructor(at, modifiers, components, self.statements()?);
             class.members.push(Member::Method(constructor));
         } else {
-            let type_parameters = self.type_parameters()?;
+            let (first, type_parameters) = (self.next, self.type_parameters()?);
             let is_constructor = self.peek(0) == &*class.name && self.peek(1) == "(";
             let result = if is_constructor { None } else { Some(self.type_name()?) };
             if self.peek(1) == "(" {
                 let method =
                     MethodDeclaration { at: self.at(), modifiers, type_parameters, result, ..Default::default() };
+                let name = self.next;
                 class.members.push(Member::Method(self.method(method, in_interface)?));
+                self.add_item(first, name, ItemKind::Method, self.depth + 1);
             } else {
                 modifiers.is_static |= in_interface;
                 modifiers.is_final |= in_interface;
-                class.members.extend(self.declarators(&modifiers, result)?.into_iter().map(Member::Field));
+                class.members.extend(
+                    self.declarators(&modifiers, result, first, Some(self.depth + 1))?.into_iter().map(Member::Field),
+                );
                 self.expect(";")?;
             }
         }
@@ -208,12 +212,22 @@ impl Parser<'_> {
         Ok(Variable { at, modifiers: modifiers.clone(), declared, name, value: None })
     }
 
-    pub(super) fn declarators(&mut self, modifiers: &Modifiers, declared: Option<TypeName>) -> Parsed<Vec<Variable>> {
-        let mut variables = Vec::new();
+    /// Their type began at the token `of`. `depth` is that of their items, or `None` in the parentheses of a `for`.
+    pub(super) fn declarators(
+        &mut self,
+        modifiers: &Modifiers,
+        declared: Option<TypeName>,
+        of: usize,
+        depth: Option<usize>,
+    ) -> Parsed<Vec<Variable>> {
+        let (mut variables, of) = (Vec::new(), self.source.get(self.token(of).start..self.end()).unwrap_or_default());
         while variables.is_empty() || self.eat(",") {
-            let variable = self.variable(modifiers, declared.clone())?;
-            variables
-                .push(Variable { value: if self.eat("=") { Some(self.variable_value()?) } else { None }, ..variable });
+            let (name, variable) = (self.next, self.variable(modifiers, declared.clone())?);
+            let value = if self.eat("=") { Some(self.variable_value()?) } else { None };
+            let has_value = value.as_ref().is_some_and(|value| !matches!(value.kind, ExpressionKind::Null));
+            let kind = if depth.is_some() { ItemKind::Variable { of, has_value } } else { ItemKind::HeaderVariable };
+            self.add_item(name, name, kind, depth.unwrap_or(self.depth));
+            variables.push(Variable { value, ..variable });
         }
         Ok(variables)
     }

@@ -1,9 +1,12 @@
 //! Splits Java source into tokens.
 
+use std::ops::Range;
+
 use super::tree::{Constant, Position};
 use super::{Parsed, SyntaxError};
 use crate::java::bytecode::{Primitive, Value};
 use crate::message::{Message, message};
+use crate::pasted::is_invisible;
 
 /// Longest first. `>` is always a token of its own, because it also closes type arguments.
 const SYMBOLS: &str = "... <<= -> :: ++ -- && || == != <= << += -= *= /= %= &= |= ^=";
@@ -27,6 +30,17 @@ pub enum TokenKind {
 }
 
 pub fn tokens(source: &str, line: u32) -> Parsed<Vec<Token<'_>>> {
+    split(source, line, &mut Vec::new())
+}
+
+/// Text between tokens that javac rejects: a space that is not ASCII, or dots in place of a statement or member.
+pub struct Ignored {
+    pub at: Position,
+    pub bytes: Range<usize>,
+    pub is_ellipsis: bool,
+}
+
+pub fn split<'a>(source: &'a str, line: u32, ignored: &mut Vec<Ignored>) -> Parsed<Vec<Token<'a>>> {
     let mut lexer = Lexer { rest: source, at: Position { line, column: 1 } };
     let mut tokens: Vec<Token<'_>> = Vec::new();
     // Java decodes these before it splits the source, so they end a comment or begin an escape sequence.
@@ -44,6 +58,30 @@ pub fn tokens(source: &str, line: u32) -> Parsed<Vec<Token<'_>>> {
         if rest.is_empty() {
             tokens.push(Token { at, start, text: "", kind: TokenKind::Symbol });
             return Ok(tokens);
+        }
+        let ends_statement = |token: &Token<'_>| matches!(token.text, ";" | "{" | "}");
+        if rest.starts_with("...;") && tokens.last().is_some_and(|last| last.text == "=") {
+            // The whole declaration is left out, so that its variable can be supplied.
+            let first = tokens.iter().rposition(ends_statement).map_or(0, |end| end + 1);
+            let Token { at, start: from, .. } = tokens[first];
+            tokens.truncate(first);
+            ignored.truncate(ignored.partition_point(|it| it.bytes.start < from));
+            ignored.push(Ignored { at, bytes: from..start + "...;".len(), is_ellipsis: true });
+            lexer.advance("...;".len());
+            continue;
+        }
+        let is_ellipsis = begins_ellipsis(rest) && tokens.last().is_none_or(ends_statement);
+        let is_ignored = |c: char| {
+            if is_ellipsis {
+                ".。…⋯·".contains(c)
+            } else {
+                !c.is_ascii() && (c.is_whitespace() || is_invisible(c))
+            }
+        };
+        if let length @ 1.. = rest.len() - rest.trim_start_matches(is_ignored).len() {
+            ignored.push(Ignored { at, bytes: start..start + length, is_ellipsis });
+            lexer.advance(length);
+            continue;
         }
         let is_negated = tokens.last().is_some_and(|last| last.text == "-");
         let (length, kind) = next_token(rest, is_negated).map_err(|message| SyntaxError { at, message })?;
@@ -77,6 +115,10 @@ impl Lexer<'_> {
     }
 }
 
+fn begins_ellipsis(rest: &str) -> bool {
+    ["...", "…", "⋯", "。。", "··"].iter().any(|dots| rest.starts_with(dots))
+}
+
 pub fn is_word(c: char) -> bool {
     c.is_alphanumeric() || c == '_' || c == '$'
 }
@@ -94,7 +136,7 @@ fn next_token(rest: &str, is_negated: bool) -> Result<(usize, TokenKind), Messag
             return Ok((symbol.map_or(1, str::len), TokenKind::Symbol));
         }
         _ if SINGLE_SYMBOLS.contains(first) => return Ok((1, TokenKind::Symbol)),
-        _ if "…⋯".contains(first) || rest.starts_with("。。") => return Err(message!("java-ellipsis")),
+        _ if begins_ellipsis(rest) => return Err(message!("java-ellipsis")),
         _ => return Err(message!("java-illegal-character", found = first, code = format!("U+{:04X}", first as u32))),
     };
     Ok((length, TokenKind::Constant(constant)))
@@ -149,7 +191,7 @@ fn integer(text: &str, is_negated: bool) -> Option<Constant> {
 }
 
 /// Where `delimiter` first stands in `text` without a backslash before it.
-fn closing(text: &str, delimiter: &str) -> Option<usize> {
+pub fn closing(text: &str, delimiter: &str) -> Option<usize> {
     let mut is_escaped = false;
     text.char_indices().map(|(at, _)| at).find(|at| {
         let is_end = !is_escaped && text[*at..].starts_with(delimiter);

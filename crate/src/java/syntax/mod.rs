@@ -1,23 +1,26 @@
 //! Parses Java 17 by recursive descent. It stops at the first error, and limits the depth of the tree.
 
+mod copied;
 mod declarations;
 mod erase;
 mod expressions;
 mod implied;
+mod items;
 mod lexer;
 mod outline;
 mod statements;
 pub(super) mod tree;
 mod types;
 
+pub(super) use self::copied::{for_javac, repaired};
 pub(crate) use self::erase::erase_members;
+pub(crate) use self::items::{Item, ItemKind};
 pub(super) use self::lexer::is_word;
-pub(crate) use self::outline::Outline;
-pub(super) use self::outline::{Part, PartKind};
+pub(crate) use self::outline::{Outline, Part, PartKind};
 
 use std::ops::Range;
 
-use self::lexer::{Token, TokenKind};
+use self::lexer::{Ignored, Token, TokenKind};
 use self::tree::{Expression, Name, Position, Unit, primitive_named};
 use crate::message::{Message, message};
 use crate::sorting::SharedSort;
@@ -78,6 +81,11 @@ pub(super) fn call_at(source: &str, at: Position) -> Option<(Range<usize>, Vec<A
     Some((start..parser.end(), arguments.into_iter().map(|(value, bytes)| (value, &source[bytes])).collect()))
 }
 
+/// The text of the last argument of the call at a position.
+pub(crate) fn last_argument(source: &str, at: Position) -> Option<&str> {
+    Some(call_at(source, at)?.1.pop()?.1)
+}
+
 /// What closes the open brackets of an unfinished text. `None` unless it has that token outside comments and strings.
 pub(super) fn closers(source: &str, token: &str) -> Option<String> {
     let (tokens, mut open, mut before) = (lexer::tokens(source, 1).ok()?, Vec::new(), "");
@@ -95,6 +103,12 @@ pub(super) fn closers(source: &str, token: &str) -> Option<String> {
 }
 
 struct Parser<'a> {
+    source: &'a str,
+    ignored: Vec<Ignored>,
+    /// Present while it reads an outline.
+    items: Option<Vec<Item<'a>>>,
+    /// What it has supplied at the end of an outline.
+    ending: String,
     /// The last one is the end of the source.
     tokens: Vec<Token<'a>>,
     /// Parallel to `tokens`.
@@ -117,11 +131,16 @@ struct Returns {
 
 impl<'a> Parser<'a> {
     fn new(source: &'a str, first_line: u32) -> Parsed<Parser<'a>> {
-        let tokens = lexer::tokens(source, first_line)?;
+        let mut ignored = Vec::new();
+        let tokens = lexer::split(source, first_line, &mut ignored)?;
         let keywords: Vec<&str> = KEYWORDS.split(' ').collect();
         let is_keyword = |word: &str| keywords.binary_search(&word).is_ok() || primitive_named(word).is_some();
         let is_name = tokens.iter().map(|token| token.kind == TokenKind::Word && !is_keyword(token.text)).collect();
         Ok(Parser {
+            source,
+            ignored,
+            items: None,
+            ending: String::new(),
             tokens,
             is_name,
             next: 0,
@@ -163,7 +182,7 @@ impl<'a> Parser<'a> {
 
     /// Like javac, it reports a missing token at the end of the one before.
     fn expect(&mut self, text: &str) -> Parsed<()> {
-        if self.eat(text) {
+        if self.eat(text) || self.supply_at_end(text) {
             return Ok(());
         }
         let (error, before) = (self.expected(Message::verbatim(format!("`{text}`"))), self.token(self.next.max(1) - 1));

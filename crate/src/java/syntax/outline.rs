@@ -4,43 +4,50 @@ use std::ops::Range;
 
 use super::lexer::TokenKind;
 use super::tree::{Access, ClassDeclaration, Import, Member, Position, StatementKind};
-use super::{Parsed, Parser, SyntaxError};
+use super::{Item, ItemKind, Parsed, Parser};
 use crate::java::Source;
-use crate::message::message;
+use crate::java::driver::TOKENS_MAX;
 
 /// What a listing and its set-up consist of, and the words that they use.
 #[derive(Default)]
 pub(crate) struct Outline<'a> {
-    /// Those of the set-up come first.
-    pub(in crate::java) parts: Vec<Part<'a>>,
+    /// The supplied ones come first, and then those of the set-up.
+    pub parts: Vec<Part<'a>>,
+    pub items: Vec<Item<'a>>,
+    /// The lines on which dots stand for statements or members.
+    pub ellipses: Vec<u32>,
     pub(in crate::java) package: Option<String>,
     pub(in crate::java) imports: Vec<Import>,
-    pub(in crate::java) tokens: Vec<&'a str>,
+    pub tokens: Vec<&'a str>,
     /// The names that it declares, in any scope.
     declared: Vec<&'a str>,
     /// The names that it uses without a dot before them.
-    pub(in crate::java) mentioned: Vec<&'a str>,
+    pub mentioned: Vec<&'a str>,
 }
 
-pub(in crate::java) struct Part<'a> {
+pub(crate) struct Part<'a> {
     pub kind: PartKind<'a>,
     /// Including the comments before it.
     pub text: &'a str,
     pub at: Position,
+    /// Also if it is supplied.
     pub is_setup: bool,
+    /// The semicolon and braces that it lacks.
+    pub ending: String,
     /// Into [`Outline::tokens`].
     tokens: Range<usize>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::java) enum PartKind<'a> {
+pub(crate) enum PartKind<'a> {
     Package,
     Import,
     /// `head` is the start of the part's text, up to its keyword.
     Class {
         name: &'a str,
         head: &'a str,
-        is_static: bool,
+        /// Whether it is made static in a fragment's class.
+        lacks_static: bool,
         has_main: bool,
     },
     /// A method or a field.
@@ -63,20 +70,107 @@ impl<'a> Part<'a> {
 impl<'a> Outline<'a> {
     pub(in crate::java) fn of(source: &'a Source) -> Parsed<Outline<'a>> {
         let mut outline = Outline::default();
-        for (text, line) in [(&source.setup, source.last_line() + 1), (&source.text, 1)] {
-            let at = Position { line, column: 1 };
-            let parsed = Parser::new(text, line).and_then(|mut parser| parser.outline(text, at, &mut outline));
-            parsed.map_err(|error| {
-                if has_line_numbers(text) { SyntaxError { at, message: message!("java-line-numbers") } } else { error }
-            })?;
-        }
-        // Variables are fields if a member follows them before any other statement.
-        let before = outline.parts.iter().take_while(|part| part.kind != PartKind::Statement).count();
-        let last_member = outline.parts[..before].iter().rposition(|part| part.kind == PartKind::Member).unwrap_or(0);
-        for part in outline.parts[..last_member].iter_mut().filter(|part| part.kind == PartKind::Variables) {
-            part.kind = PartKind::Member;
+        outline.read(&source.supplied, source.first_supplied_line())?;
+        let supplied = outline.parts.len();
+        outline.read(&source.setup, source.last_line() + 1)?;
+        outline.read(&source.text, 1)?;
+        if outline.tokens.len() <= TOKENS_MAX {
+            outline.choose_members(supplied);
         }
         Ok(outline)
+    }
+
+    /// After a syntax error, it has only the parts and items before that.
+    pub fn of_text(text: &'a str) -> Outline<'a> {
+        let mut outline = Outline::default();
+        outline.read(text, 1).ok();
+        outline
+    }
+
+    fn read(&mut self, text: &'a str, line: u32) -> Parsed<()> {
+        let mut parser = Parser { items: Some(Vec::new()), ..Parser::new(text, line)? };
+        let result = parser.outline(Position { line, column: 1 }, self);
+        self.items.extend(parser.items.into_iter().flatten());
+        self.ellipses.extend(parser.ignored.iter().filter(|it| it.is_ellipsis && line == 1).map(|it| it.at.line));
+        result
+    }
+
+    /// A class that uses an instance member stays an inner class. Variables are fields if such a class or a member
+    /// follows them before any other statement.
+    fn choose_members(&mut self, first: usize) {
+        let is_instance = |part: &Part<'_>| !self.tokens_of(part).contains(&"static");
+        let names = Vec::from_iter(
+            self.top_level().filter(|it| is_instance(&self.parts[self.part_at(it.at)])).map(|it| it.name),
+        );
+        let (mut last_member, mut has_statement) = (first, false);
+        for index in first..self.parts.len() {
+            let is_declared_once = |name| self.declared.iter().filter(|other| *other == name).count() == 1;
+            let is_inner =
+                matches!(self.parts[index].kind, PartKind::Class { lacks_static: true, has_main: false, .. })
+                    && names.iter().any(|name| self.uses(&self.parts[index], name) && is_declared_once(name));
+            let kind = &mut self.parts[index].kind;
+            has_statement |= *kind == PartKind::Statement;
+            if let PartKind::Class { lacks_static, .. } = kind {
+                *lacks_static &= !is_inner;
+            }
+            if !has_statement && (is_inner || *kind == PartKind::Member) {
+                last_member = index;
+            }
+        }
+        for part in self.parts[first..last_member].iter_mut().filter(|part| part.kind == PartKind::Variables) {
+            part.kind = PartKind::Member;
+        }
+    }
+
+    /// The index of the part that has a position.
+    pub fn part_at(&self, at: Position) -> usize {
+        (0..self.parts.len())
+            .filter(|index| self.parts[*index].at <= at)
+            .max_by_key(|index| self.parts[*index].at)
+            .unwrap_or(0)
+    }
+
+    /// The variables and methods that stand directly in it.
+    pub fn top_level(&self) -> impl Iterator<Item = &Item<'a>> {
+        self.items
+            .iter()
+            .filter(|item| item.depth == 1 && matches!(item.kind, ItemKind::Variable { .. } | ItemKind::Method))
+    }
+
+    /// Whether a use at `at` means a variable that the listing declares, even if that is not in scope there.
+    pub fn means_own_variable(&self, name: &str, at: Position) -> bool {
+        let user = self.part_at(at);
+        self.items.iter().filter(|item| item.name == name && item.is_variable()).any(|item| {
+            let owner = self.part_at(item.at);
+            let is_top_level = item.depth == 1 && item.kind != ItemKind::HeaderVariable;
+            let [used_in, declared_in] = [user, owner].map(|index| &self.parts[index]);
+            owner == user
+                || (!used_in.is_setup && (is_top_level || (used_in.is_statement() && declared_in.is_statement())))
+        })
+    }
+
+    /// Not counting those of the set-up.
+    pub fn has_statements(&self) -> bool {
+        self.parts.iter().any(|part| part.is_statement() && !part.is_setup)
+    }
+
+    /// Whether `main` stands directly in it, so that no other can be supplied.
+    pub fn has_bare_main(&self) -> bool {
+        self.top_level().any(|item| (item.name, item.kind) == ("main", ItemKind::Method))
+    }
+
+    /// The class whose `main` a fragment without statements of its own runs.
+    pub fn main_class(&self) -> Option<&'a str> {
+        let is_main = |part: &&Part<'_>| !part.is_setup && matches!(part.kind, PartKind::Class { has_main: true, .. });
+        self.parts.iter().find(is_main).filter(|_| !self.has_statements())?.class()
+    }
+
+    /// The length of its package and imports in the listing's text.
+    pub fn head_length(&self) -> usize {
+        let own = self.parts.iter().filter(|part| !part.is_setup);
+        own.take_while(|part| matches!(part.kind, PartKind::Package | PartKind::Import))
+            .map(|part| part.text.len())
+            .sum()
     }
 
     /// Whether these tokens stand in it, one after the other.
@@ -88,6 +182,10 @@ impl<'a> Outline<'a> {
         self.declared.contains(&name)
     }
 
+    pub(in crate::java) fn declares_class(&self, name: &str) -> bool {
+        self.declares(name) && ["class", "interface", "enum", "record"].iter().any(|keyword| self.has(&[keyword, name]))
+    }
+
     /// Whether it uses a name that it does not declare.
     pub fn needs(&self, name: &str) -> bool {
         self.mentioned.contains(&name) && !self.declares(name)
@@ -97,23 +195,12 @@ impl<'a> Outline<'a> {
         self.tokens.get(part.tokens.clone()).unwrap_or_default()
     }
 
-    pub(in crate::java) fn uses(&self, part: &Part<'_>, name: &str) -> bool {
-        self.tokens_of(part).contains(&name)
-    }
-
-    /// Whether only statements use `name`, and `variable` is in scope and has been used before the first of them.
-    pub fn prepares(&self, variable: &str, name: &str) -> bool {
-        let mut before = self.parts.iter().take_while(|part| !self.uses(part, name));
-        let is_in_scope = |part: &Part<'_>| {
-            let mut outermost = self.tokens_of(part).iter().take_while(|token| !matches!(**token, "(" | "{" | "."));
-            self.needs(variable) || outermost.any(|token| *token == variable)
-        };
-        self.parts.iter().all(|part| part.is_statement() || !self.uses(part, name))
-            && before.any(|part| self.uses(part, variable) && is_in_scope(part))
+    fn uses(&self, part: &Part<'_>, name: &str) -> bool {
+        self.tokens_of(part).windows(2).any(|pair| pair[0] != "." && pair[1] == name)
     }
 
     /// Its top-level classes.
-    pub(in crate::java) fn classes(&self) -> impl Iterator<Item = &'a str> {
+    pub fn classes(&self) -> impl Iterator<Item = &'a str> {
         self.parts.iter().filter_map(Part::class)
     }
 
@@ -122,22 +209,23 @@ impl<'a> Outline<'a> {
         self.parts.iter().any(|part| part.is_statement() || part.kind == PartKind::Member)
     }
 
+    /// Whether it ends inside a block.
+    pub fn is_cut_off(&self) -> bool {
+        self.parts.iter().any(|part| part.ending.contains('}'))
+    }
+
     /// A whole file with imports of its own is given no others.
-    pub(in crate::java) fn lacks_imports(&self) -> bool {
-        self.is_fragment() || !self.parts.iter().any(|part| part.kind == PartKind::Import && !part.is_setup)
+    pub fn lacks_imports(&self) -> bool {
+        self.is_fragment()
+            || self.is_cut_off()
+            || !self.ellipses.is_empty()
+            || !self.parts.iter().any(|part| part.kind == PartKind::Import && !part.is_setup)
     }
 }
 
-/// Whether its first two lines begin with consecutive numbers.
-fn has_line_numbers(text: &str) -> bool {
-    let number = |line: &str| line.trim_start().split(|c: char| !c.is_ascii_digit()).next()?.parse::<u16>().ok();
-    let mut numbers = text.lines().filter(|line| !line.trim().is_empty()).map(number);
-    matches!((numbers.next(), numbers.next()), (Some(Some(first)), Some(Some(second))) if second.checked_sub(first) == Some(1))
-}
-
 impl<'a> Parser<'a> {
-    fn outline(&mut self, text: &'a str, mut at: Position, outline: &mut Outline<'a>) -> Parsed<()> {
-        let (mut start, is_setup) = (0, at.line > 1);
+    fn outline(&mut self, mut at: Position, outline: &mut Outline<'a>) -> Parsed<()> {
+        let (text, mut start, is_setup) = (self.source, 0, at.line > 1);
         while !self.peek(0).is_empty() {
             let first = self.next;
             let kind = match self.peek(0) {
@@ -157,7 +245,8 @@ impl<'a> Parser<'a> {
             let line = between.split('\n').next().filter(|line| !line.contains("/*")).unwrap_or_default();
             let end = if self.peek(0).is_empty() { text.trim_ascii_end().len() } else { self.end() + line.len() };
             let tokens = outline.tokens.len() + first..outline.tokens.len() + self.next;
-            outline.parts.push(Part { kind, text: &text[start..end], at, is_setup, tokens });
+            let ending = std::mem::take(&mut self.ending);
+            outline.parts.push(Part { kind, text: &text[start..end], at, is_setup, ending, tokens });
             (at, start) = (at.after(&text[start..end]), end);
         }
         for (index, token) in self.tokens.iter().enumerate() {
@@ -170,18 +259,43 @@ impl<'a> Parser<'a> {
         Ok(())
     }
 
+    /// A listing often lacks its last semicolon, or is continued in the next one.
+    pub(super) fn supply_at_end(&mut self, token: &str) -> bool {
+        let is_lacking =
+            self.items.is_some() && self.peek(0).is_empty() && (token == ";" || (token == "}" && self.ends_indented()));
+        self.ending.extend(is_lacking.then_some(token));
+        is_lacking
+    }
+
+    /// Whether all lines after each unclosed brace are indented, so that no brace is missing before the end.
+    fn ends_indented(&self) -> bool {
+        let (mut closed, mut least) = (0_usize, u32::MAX);
+        for line in self.tokens[..self.tokens.len() - 1].chunk_by(|one, next| one.at.line == next.at.line).rev() {
+            for token in line.iter().rev() {
+                match token.text {
+                    "}" => closed += 1,
+                    "{" if closed > 0 => closed -= 1,
+                    "{" if least <= line[0].at.column || least == u32::MAX => return false,
+                    _ => {}
+                }
+            }
+            least = least.min(line[0].at.column);
+        }
+        true
+    }
+
     /// It begins at the byte `first` of the text.
     fn part(&mut self, text: &'a str, first: usize) -> Parsed<PartKind<'a>> {
         let (start, is_block) = (self.next, self.peek(0) == "synchronized" && self.peek(1) == "(");
         let modifiers = self.modifiers()?;
         if self.begins_class() {
-            let (head, is_static) = (&text[first..self.token(self.next).start], modifiers.is_static);
+            let (head, lacks_static) = (&text[first..self.token(self.next).start], !modifiers.is_static);
             let name = self.peek(1 + usize::from(self.peek(0) == "@"));
             let is_main = |member: &Member| matches!(member, Member::Method(method) if &*method.name == "main");
             return Ok(PartKind::Class {
                 name,
                 head,
-                is_static,
+                lacks_static,
                 has_main: self.class(modifiers)?.members.iter().any(is_main),
             });
         }

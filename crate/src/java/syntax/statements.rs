@@ -1,7 +1,7 @@
 //! Parses statements.
 
 use super::tree::{StatementKind as Kind, *};
-use super::{Parsed, Parser, SyntaxError};
+use super::{ItemKind, Parsed, Parser, SyntaxError};
 use crate::message::message;
 
 impl Parser<'_> {
@@ -100,17 +100,18 @@ impl Parser<'_> {
 
     /// A declaration or an expression, without its semicolon.
     fn simple_statement(&mut self) -> Parsed<Statement> {
-        let at = self.at();
+        let (at, first) = (self.at(), self.next);
         let has_modifiers = matches!(self.peek(0), "final" | "abstract" | "@");
         let modifiers = if has_modifiers { self.modifiers()? } else { Modifiers::default() };
         let kind = if self.begins_class() {
             let class = self.class(modifiers)?;
             Kind::Class(self.numbered(class).into())
         } else if has_modifiers || self.begins_variable() {
-            let declared = self.type_name()?;
-            Kind::Variables(self.declarators(&modifiers, Some(declared))?)
+            let (of, declared) = (self.next, self.type_name()?);
+            let depth = (first == 0 || self.token(first - 1).text != "(").then_some(self.depth);
+            Kind::Variables(self.declarators(&modifiers, Some(declared), of, depth)?)
         } else {
-            Kind::Expression(self.effect()?)
+            Kind::Expression(self.effect().inspect(|effect| self.add_effect(first, effect))?)
         };
         Ok(Statement { at, kind })
     }
@@ -172,6 +173,7 @@ impl Parser<'_> {
             Variable { at: self.at(), modifiers: Modifiers::default(), declared: None, name: "".into(), value: None };
         if self.begins_variable() {
             variable = self.parameter()?;
+            self.add_item(self.next - 1, self.next - 1, ItemKind::HeaderVariable, self.depth);
             self.expect("=")?;
         }
         variable.modifiers.is_final = true;

@@ -57,7 +57,8 @@ fn completed(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
     if arguments.client.is_some() || !arguments.knobs.is_empty() {
         return Err(Outcome::Wrong("a Java file has no clients or knobs: give only the file".to_owned()));
     }
-    let compiled = compile_java(std::slice::from_ref(&arguments.name), Language::English).map_err(Outcome::wrong)?;
+    let compiled =
+        compile_java(std::slice::from_ref(&arguments.name), &[], Language::English).map_err(Outcome::wrong)?;
     Ok(compiled.iter().flat_map(|file| jvm_files(&file.sources, &BTreeMap::new())).collect())
 }
 

@@ -49,6 +49,8 @@ pub struct Arguments {
     pub brokers: Option<usize>,
     #[arg(long = "topic", value_parser = parse_topic)]
     pub topics: Vec<NewTopic>,
+    #[arg(long = "arg")]
+    pub args: Vec<String>,
     #[arg(long)]
     pub real: bool,
     #[arg(long, value_parser = parse_bootstrap)]
@@ -77,6 +79,7 @@ impl Arguments {
         match self.more.first() {
             Some(argument) => Err(message!("cli-unexpected-argument", argument)),
             None if self.brokers.is_some() => Err(message!("run-java-option-for-java", option = "--brokers")),
+            None if !self.args.is_empty() => Err(message!("run-java-option-for-java", option = "--arg")),
             None if !self.topics.is_empty() => Err(message!("run-java-option-for-java", option = "--topic")),
             None => Ok(()),
         }

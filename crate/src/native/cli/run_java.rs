@@ -32,7 +32,9 @@ fn run(arguments: &Arguments) -> Result<Conclusion, Outcome> {
     let failed = |error: &dyn Argument| Outcome::Failed(error.to_message().text(arguments.lang));
     let paths: Vec<String> = arguments.names().cloned().collect();
     check(arguments, &paths).map_err(wrong)?;
-    let run = JavaRun::new(compile_java(&paths, arguments.lang).map_err(wrong)?, options(arguments)).map_err(wrong)?;
+    let run = JavaRun::new(compile_java(&paths, &arguments.args, arguments.lang).map_err(wrong)?, options(arguments))
+        .map_err(wrong)?;
+    print(Stream::Error, &run.notes);
     let (ended, mode) = match (arguments.real, &arguments.bootstrap) {
         (true, _) => (run_mode::java::on_processes(&run, &own_executable(arguments.lang)?, &mut print), RunMode::Real),
         (_, Some(address)) => (run_mode::java::on_cluster(&run, address, &mut print), RunMode::Bootstrap),

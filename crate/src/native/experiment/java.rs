@@ -8,11 +8,15 @@ use crate::experiment::reader::ReadError;
 use crate::message::{Argument, Language, Message};
 
 /// The error has all compile errors, each with its source line.
-pub(crate) fn compile_java(paths: &[String], language: Language) -> Result<Vec<CompiledFile>, Message> {
+pub(crate) fn compile_java(
+    paths: &[String],
+    arguments: &[String],
+    language: Language,
+) -> Result<Vec<CompiledFile>, Message> {
     let files: Result<Vec<File>, _> = paths.iter().map(|path| File::java(Path::new(path), language)).collect();
     let files = files.map_err(|error| error.to_message())?;
     let texts: Vec<_> = files.iter().map(|file| (file.path.clone(), file.text.clone())).collect();
-    compile_files(&texts).map_err(|errors| {
+    compile_files(&texts, arguments).map_err(|errors| {
         let render = |file: &File| {
             let own: Vec<ReadError> = errors.iter().filter(|error| error.file == file.path).cloned().collect();
             (!own.is_empty()).then(|| file.render(&own))

@@ -16,6 +16,7 @@
 //! | `configure/TARGET/KEY=VALUE` | `client/NAME`, `topic/NAME`, `node/ID` or `brokers` |
 //! | `console/TERMINAL/LINE`, `signal/TERMINAL/SIGNAL` | |
 //! | `run-java/NAME/FILE_NAME/TEXT/SETUP…` | the last three for each file |
+//! | `run-listing/NAME/SUPPLIED/COUNT/ARGUMENT…/FILE_NAME/TEXT/SETUP…` | the same, with what the first file was supplied, and so many arguments |
 //! | `add-instance/NAME/OF` | |
 //! | `java/NAME/FAULT` | |
 //!
@@ -81,7 +82,13 @@ pub(super) fn write(control: &Control) -> String {
         Control::Java { name, fault } => add(&[&"java", name, &fault.name()], none),
         Control::StopScenario => add(&[&"stop-scenario"], none),
         Control::RunJava { name, files } => {
-            add(&[&"run-java", name], none);
+            match files.first().filter(|own| !own.supplied.is_empty() || !own.arguments.is_empty()) {
+                Some(own) => {
+                    add(&[&"run-listing", name, &own.supplied, &own.arguments.len()], none);
+                    own.arguments.iter().for_each(|argument| add(&[argument], none));
+                }
+                None => add(&[&"run-java", name], none),
+            }
             files.iter().for_each(|file| add(&[&file.name, &file.text, &file.setup], none));
         }
     }
@@ -153,11 +160,19 @@ pub(super) fn parse(text: &str) -> Option<Control> {
         ["signal", terminal, signal] => {
             Control::Signal { terminal: terminal.parse().ok()?, signal: Signal::named(signal)? }
         }
-        ["run-java", name, ref parts @ ..] => {
-            let (files, []) = parts.as_chunks() else { return None };
-            let files = files.iter().map(|&[name, text, setup]| Source::new(name.into(), text, setup)).collect();
+        ["run-java", name, ref parts @ ..] => Control::RunJava { name: name.into(), files: sources(parts)? },
+        ["run-listing", name, supplied, count, ref parts @ ..] => {
+            let (arguments, parts) = parts.split_at_checked(count.parse().ok()?)?;
+            let mut files = sources(parts)?;
+            let own = files.first_mut()?;
+            (own.supplied, own.arguments) = (supplied.into(), arguments.iter().map(|it| it.to_string()).collect());
             Control::RunJava { name: name.into(), files }
         }
         _ => return None,
     })
+}
+
+fn sources(parts: &[&str]) -> Option<Vec<Source>> {
+    let (files, []) = parts.as_chunks() else { return None };
+    Some(files.iter().map(|&[name, text, setup]| Source::new(name.into(), text, setup)).collect())
 }

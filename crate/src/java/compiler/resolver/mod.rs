@@ -4,11 +4,15 @@ mod completion;
 
 use std::ops::Range;
 
-use super::Checked;
 use super::symbols::{ClassId, FieldId, MethodId, Place, Symbols, Type, VariableId};
+use super::{Checked, Error, Role, Unresolved};
 use crate::java::completion::CURSOR;
-use crate::java::syntax::tree::{Access, ClassDeclaration, ClassKind, Name, Position, TypeName};
-use crate::message::message;
+use crate::java::syntax::tree::{Access, ClassDeclaration, ClassKind, Member, Name, Position, TypeName};
+use crate::message::{Message, message};
+use crate::spelling::is_typo;
+
+/// Other names in capitals without an underscore count as classes, as `UUID` does.
+const CONSTANTS: [&str; 3] = ["LOG", "LOGGER", "TOPIC"];
 
 /// The names in scope in one function.
 #[derive(Default)]
@@ -74,6 +78,12 @@ pub fn enclosing(symbols: &Symbols<'_>, class: ClassId, has_instance: bool) -> V
         Some((class, instance.clone().zip(field).map(|(inner, field)| Instance { class, path: inner.path_to(field) })))
     };
     std::iter::successors(Some((class, has_instance.then_some(Instance { class, path: Vec::new() }))), outer).collect()
+}
+
+/// Marks the error of a name before a dot, if no library has a class of that or a similar name.
+pub fn as_own_class(error: Error, name: &str) -> Error {
+    let unresolved = || Unresolved { name: name.into(), role: Role::Class, ..Unresolved::default() }.into();
+    Error { unresolved: (error.message == message!("java-unknown-class", name)).then(unresolved), ..error }
 }
 
 impl Instance {
@@ -178,7 +188,12 @@ impl Resolver {
         // Only the convention for names says whether it is a class or a variable that is missing.
         let class = path.iter().position(|part| part.starts_with(char::is_uppercase)).map(|last| &path[..=last]);
         match class.filter(|class| found.is_none() && symbols.find_type(class, &self.place).is_none()) {
-            Some(class) => Err(symbols.unknown_class(at, class, &self.place)),
+            Some([name])
+                if !name.contains(char::is_lowercase) && (name.contains('_') || CONSTANTS.contains(&&**name)) =>
+            {
+                Ok(None)
+            }
+            Some(class) => Err(as_own_class(symbols.unknown_class(at, class, &self.place), &class[0])),
             None => Ok(found),
         }
     }
@@ -219,9 +234,34 @@ impl Resolver {
     pub fn variable(&self, symbols: &Symbols<'_>, at: Position, name: &Name) -> Checked<Binding> {
         self.find_variable(symbols, at, name)?.ok_or_else(|| {
             let known = self.locals.iter().map(|local| &*local.name);
-            let unknown = || message!("java-unknown-variable", name = &**name).suggesting(name, known);
-            self.place.error(at, symbols.missing_library(name, &self.place).unwrap_or_else(unknown))
+            self.unresolved(
+                symbols,
+                at,
+                name,
+                false,
+                message!("java-unknown-variable", name = &**name).suggesting(name, known),
+            )
         })
+    }
+
+    /// `message` applies unless the name is a missing library's.
+    fn unresolved(&self, symbols: &Symbols<'_>, at: Position, name: &str, is_method: bool, message: Message) -> Error {
+        let inherited =
+            self.enclosing(symbols).into_iter().find_map(|(class, _)| symbols.absent_member(&Type::raw(class), name));
+        if let Some(message) = inherited.or_else(|| symbols.missing_library(name, &self.place)) {
+            return self.place.error(at, message);
+        }
+        let mut known = Vec::from_iter(self.locals.iter().filter(|_| !is_method).map(|local| &local.name));
+        for (class, _) in self.enclosing(symbols) {
+            known.extend(symbols.class(class).declaration.members.iter().filter_map(|member| match member {
+                Member::Field(field) if !is_method && field.at.column > 0 => Some(&field.name),
+                Member::Method(method) if is_method && method.at.column > 0 => Some(&method.name),
+                _ => None,
+            }));
+        }
+        let similar = known.into_iter().filter(|known| is_typo(name, known)).map(Name::to_string).collect();
+        let unresolved = Unresolved { name: name.into(), is_method, similar, ..Unresolved::default() };
+        Error { unresolved: Some(unresolved.into()), ..self.place.error(at, message) }
     }
 
     fn find_variable(&self, symbols: &Symbols<'_>, at: Position, name: &Name) -> Checked<Option<Binding>> {
@@ -284,8 +324,7 @@ impl Resolver {
         let imported = symbols.static_imports(name, place).into_iter().find(|class| has(*class, &is_public));
         imported.map(|class| Receiver::Type(Type::raw(class))).ok_or_else(|| {
             let own = place.class.map_or_else(|| symbols.object(), Type::raw);
-            let missing = symbols.missing_library(name, place);
-            place.error(at, missing.unwrap_or_else(|| symbols.unknown_member(&own, name, place)))
+            self.unresolved(symbols, at, name, true, symbols.unknown_member(&own, name, place))
         })
     }
 

@@ -31,7 +31,7 @@ pub enum Argument<'a> {
 }
 
 impl<'a> Argument<'a> {
-    fn all(cx: &mut Translator<'_, 'a>, expressions: &'a [Expression]) -> Checked<Vec<Argument<'a>>> {
+    pub fn all(cx: &mut Translator<'_, 'a>, expressions: &'a [Expression]) -> Checked<Vec<Argument<'a>>> {
         let argument = |expression: &'a Expression| match expression.kind {
             _ if is_functional(expression) => Functional::new(cx, expression).map(Argument::Function),
             Kind::Call { .. } | Kind::New(_) => match cx.nested(expression.at, |cx| Call::begin(cx, expression))? {
@@ -97,8 +97,10 @@ impl<'a> Call<'a> {
                 cx.error(at, message!("java-not-a-value"))
             }
             Kind::Call { receiver, type_arguments, name, arguments } => {
-                let receiver = match receiver {
-                    Some(receiver) => cx.qualifier(receiver)?,
+                let qualifier = match receiver {
+                    Some(receiver) => {
+                        cx.qualifier(receiver).map_err(|error| cx.as_receiver(error, receiver, name, arguments))?
+                    }
                     None => match cx.resolver.implicit_receiver(cx.symbols, at, name)? {
                         Receiver::Instance(this) => {
                             Qualifier::Value(Typed { described: None, ..cx.instance(at, &this) })
@@ -106,9 +108,16 @@ impl<'a> Call<'a> {
                         Receiver::Type(of) => Qualifier::Type(of),
                     },
                 };
-                let (type_arguments, arguments) =
-                    (cx.symbols.resolve_all(type_arguments, cx.resolver.place())?, Argument::all(cx, arguments)?);
-                Call::of_method(cx, at, receiver, name, type_arguments, arguments)
+                let type_arguments = cx.symbols.resolve_all(type_arguments, cx.resolver.place())?;
+                let arguments = Argument::all(cx, arguments)
+                    .map_err(|error| cx.as_argument(error, qualifier.of(), name, arguments))?;
+                let call = Call::of_method(cx, at, qualifier, name, type_arguments, arguments)?;
+                if let Some((reference, Kind::Name(variable))) =
+                    cx.last_reference(at).zip(receiver.as_ref().map(|it| &it.kind))
+                {
+                    reference.receiver = Some(variable.to_string());
+                }
+                Ok(call)
             }
             Kind::New(creation) => Call::of_creation(cx, at, creation),
             _ => cx.error(at, message!("java-not-a-value")),
@@ -160,7 +169,8 @@ impl<'a> Call<'a> {
         let of = cx.symbols.resolve(&creation.class, &place)?;
         let is_diamond =
             matches!(&creation.class, TypeName::Named { arguments: Some(arguments), .. } if arguments.is_empty());
-        let arguments = Argument::all(cx, &creation.arguments)?;
+        let arguments = Argument::all(cx, &creation.arguments)
+            .map_err(|error| cx.as_argument(error, &of, CONSTRUCTOR, &creation.arguments))?;
         Call::of_constructor(cx, at, of, is_diamond, Some(creation), outer, arguments)
     }
 

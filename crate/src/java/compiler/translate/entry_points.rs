@@ -9,8 +9,8 @@ use crate::java::compiler::emitter::{Code, code};
 use crate::java::compiler::symbols::Type;
 
 /// Also returns the function that runs `main`, if the program has one.
-pub fn entry_points(cx: &mut Translator<'_, '_>) -> Checked<(Known, Option<u32>)> {
-    Ok((known(cx)?, start(cx)?))
+pub fn entry_points(cx: &mut Translator<'_, '_>, arguments: &[String]) -> Checked<(Known, Option<u32>)> {
+    Ok((known(cx)?, start(cx, arguments)?))
 }
 
 fn known(cx: &mut Translator<'_, '_>) -> Checked<Known> {
@@ -47,10 +47,12 @@ fn known(cx: &mut Translator<'_, '_>) -> Checked<Known> {
     })
 }
 
-fn start(cx: &mut Translator<'_, '_>) -> Checked<Option<u32>> {
+fn start(cx: &mut Translator<'_, '_>, arguments: &[String]) -> Checked<Option<u32>> {
     let Some(main) = cx.symbols.main_method() else { return Ok(None) };
-    let call = code![Op::Load(1), cx.invoke(main, false)?];
-    let (run, interface) = (cx.emitter.add_glue(2, call), cx.symbols.required(INTERNAL_PACKAGE, "Main")?);
+    let load = |text: &String| Op::String(cx.emitter.string(&Vec::from_iter(text.encode_utf16()))).into();
+    let arguments = arguments.iter().map(load).collect();
+    let call = code![cx.emitter.array_of(cx.symbols, &cx.symbols.string(), arguments), cx.invoke(main, false)?];
+    let (run, interface) = (cx.emitter.add_glue(1, call), cx.symbols.required(INTERNAL_PACKAGE, "Main")?);
     let object = new_lambda(cx, Type::raw(interface), 0, run)?;
     let launch = Op::Call(internal(cx, "Launcher", "runMain")?);
     Ok(Some(cx.emitter.add_glue(0, code![object, launch])))

@@ -8,11 +8,11 @@ use super::statements::Statements;
 use super::variables::VariableAccess;
 use crate::java::arithmetic::convert;
 use crate::java::bytecode::{Op, Primitive, Value};
-use crate::java::compiler::Checked;
 use crate::java::compiler::emitter::{Code, code};
-use crate::java::compiler::resolver::{Instance, Local};
+use crate::java::compiler::resolver::{Instance, Local, as_own_class};
 use crate::java::compiler::symbols::{BOOLEAN, INT, Type};
 use crate::java::compiler::typing::Operand;
+use crate::java::compiler::{Checked, Role};
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
 use crate::message::message;
 
@@ -91,8 +91,18 @@ impl Qualifier {
 
 impl<'a> Translator<'_, 'a> {
     pub fn condition(&mut self, condition: &'a Expression) -> Checked<Typed> {
-        let typed = self.value(condition, Some(&BOOLEAN))?;
+        let typed = self.deciding_value(condition, Some(&BOOLEAN))?;
         self.assigned(typed, &BOOLEAN)
+    }
+
+    /// One that selects a branch.
+    pub fn deciding_value(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
+        let mark = self.findings.used.len();
+        let typed = self.value(expression, wanted);
+        for index in self.findings.used_since(mark) {
+            self.findings.references[index].is_in_condition = true;
+        }
+        typed
     }
 
     /// As the value of a variable of that type.
@@ -107,7 +117,10 @@ impl<'a> Translator<'_, 'a> {
             Kind::Assign { operator, target, value, .. } => {
                 Ok(VariableAccess::assignment(self, *operator, target, value, None)?.code)
             }
-            _ => Ok(self.expression(expression, None)?.code.then(Op::Pop)),
+            _ => match self.expression(expression, None) {
+                Ok(typed) => Ok(typed.code.then(Op::Pop)),
+                Err(error) => Err(self.demand(error, expression, Role::Statement, None)),
+            },
         }
     }
 
@@ -119,6 +132,7 @@ impl<'a> Translator<'_, 'a> {
     /// `wanted` guides inference. The result is not converted to it.
     pub fn expression(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
         self.nested(expression.at, |this| this.expression_kind(expression, wanted))
+            .map_err(|error| self.demand(error, expression, Role::Value, wanted))
     }
 
     fn expression_kind(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
@@ -189,7 +203,10 @@ impl<'a> Translator<'_, 'a> {
     }
 
     fn class_literal(&mut self, at: Position, name: &TypeName) -> Checked<Typed> {
-        let of = self.resolver.resolve_type(self.symbols, name)?;
+        let of = self.resolver.resolve_type(self.symbols, name).map_err(|error| match name {
+            TypeName::Named { path, .. } => as_own_class(error, &path[0]),
+            _ => error,
+        })?;
         // `int.class` is a `Class<Integer>` (JLS 15.8.2).
         let argument = if of == Type::Void { self.symbols.lang("Void")? } else { self.symbols.boxed(&of) };
         Ok(Typed::new(

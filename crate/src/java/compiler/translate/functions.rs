@@ -5,6 +5,7 @@ use super::calls::Call;
 use super::classes::{allocate, initialized_before};
 use super::expressions::Typed;
 use super::statements::{Statements, synchronized};
+use super::unreached::report_others;
 use crate::java::bytecode::{Function, Op, Primitive, Value};
 use crate::java::compiler::Checked;
 use crate::java::compiler::emitter::{Body, Code, Frame, code};
@@ -36,7 +37,8 @@ fn method(outside: &mut Translator<'_, '_>, id: MethodId) -> Checked<Function> {
     let mut code = match &declaration.body {
         None => host_call(&mut cx, declaration, &signature.result)?,
         Some(statements) if declaration.result.is_none() => constructor(&mut cx, owner, declaration.at, statements)?,
-        Some(statements) => Statements::function_body(&mut cx, &signature.result, statements, declaration.end)?,
+        Some(statements) => Statements::function_body(&mut cx, &signature.result, statements, declaration.end)
+            .map_err(|error| report_others(&mut cx, statements, error))?,
     };
     if modifiers.is_synchronized {
         let lock = if modifiers.is_static { cx.class_object(&Type::raw(owner))? } else { Op::Load(0).into() };
@@ -88,7 +90,7 @@ fn constructor<'a>(
     if name == "super" {
         code.push(cx.initialize_fields(class, Op::Load(0)));
     }
-    Ok(code.then(Statements::function_body(cx, &Type::Void, rest, at)?))
+    Ok(code.then(Statements::function_body(cx, &Type::Void, rest, at).map_err(|error| report_others(cx, rest, error))?))
 }
 
 fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: bool) -> Checked<Function> {

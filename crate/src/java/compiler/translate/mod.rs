@@ -14,6 +14,8 @@ mod lambdas;
 mod operators;
 mod overloads;
 mod statements;
+mod unreached;
+mod unresolved;
 mod variables;
 
 pub use self::classes::include_class;
@@ -25,11 +27,13 @@ use super::resolver::{Local, Resolver};
 use super::symbols::{ClassId, Place, Symbols, Type, VariableId};
 use super::typing;
 use super::typing::{EXPRESSION_STEPS, Inference, Thrown, Variables};
-use super::{Checked, Error};
+use super::{Checked, Error, Reference, ReferenceKind};
 use crate::java::bytecode::{Function, Op};
 use crate::java::completion::Completion;
 use crate::java::syntax::tree::{Name, Position, Variable};
 use crate::message::{Message, message};
+use crate::ordered::BTreeMap;
+use crate::sorting::SharedSort;
 
 /// The parser's limit, with room for constants that use other constants.
 const DEPTH_MAX: usize = 200;
@@ -38,10 +42,27 @@ const DEPTH_MAX: usize = 200;
 #[derive(Default)]
 pub struct Findings {
     pub errors: Vec<Error>,
+    pub references: Vec<Reference>,
+    /// The indexes of the fields' references that the code has used, directly or through a local variable.
+    pub used: Vec<usize>,
+    /// Those in the values of each local variable that is a number, a boolean or a string.
+    pub sources: BTreeMap<VariableId, Vec<usize>>,
     /// The classes of the program that are still to be checked.
     pub unchecked: Vec<ClassId>,
     /// Present if it compiles only to find these.
     pub completions: Option<Vec<Completion>>,
+}
+
+impl Findings {
+    /// `mark` is an earlier length of `used`. Few enough are kept that a long chain of variables stays cheap.
+    fn used_since(&self, mark: usize) -> Vec<usize> {
+        const KEPT_MAX: usize = 64;
+        let mut used = self.used[mark..].to_vec();
+        used.shared_sort();
+        used.dedup();
+        used.truncate(KEPT_MAX);
+        used
+    }
 }
 
 pub struct Translator<'c, 'a> {
@@ -112,6 +133,40 @@ impl<'c, 'a> Translator<'c, 'a> {
 
     fn error<T>(&self, at: Position, message: Message) -> Checked<T> {
         Err(self.resolver.place().error(at, message))
+    }
+
+    /// Notes a use of a member, unless it is in the library or in a supplied line.
+    fn refer(&mut self, at: Position, kind: ReferenceKind, owner: ClassId, name: &str, declared_at: Position) {
+        let (unit, owner) = (self.resolver.place().unit, self.symbols.class(owner));
+        let Some(source) = unit.checked_sub(self.symbols.main_unit()).filter(|_| at.column > 0) else { return };
+        self.findings.used.extend((kind == ReferenceKind::Read).then_some(self.findings.references.len()));
+        self.findings.references.push(Reference {
+            source,
+            at,
+            owner: owner.name.clone(),
+            name: name.into(),
+            declared_at: (owner.place.unit == unit).then_some(declared_at),
+            is_to_library: self.symbols.is_library(owner.place.unit),
+            kind,
+            is_in_condition: false,
+            receiver: None,
+            arguments: Vec::new(),
+        });
+    }
+
+    /// The variable has got a value from what the code has used since `mark`.
+    fn note_sources(&mut self, local: &Local, mark: usize) {
+        if self.findings.used.len() > mark
+            && (self.symbols.unboxed(&local.of).is_some() || local.of == self.symbols.string())
+        {
+            self.findings.used.extend(self.findings.sources.remove(&local.variable).unwrap_or_default());
+            self.findings.sources.insert(local.variable, self.findings.used_since(mark));
+        }
+    }
+
+    /// The reference of the call that has just been resolved.
+    fn last_reference(&mut self, at: Position) -> Option<&mut Reference> {
+        self.findings.references.last_mut().filter(|reference| reference.at == at)
     }
 
     fn nested<T>(&mut self, at: Position, compile: impl FnOnce(&mut Self) -> Checked<T>) -> Checked<T> {

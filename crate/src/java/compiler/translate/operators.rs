@@ -4,10 +4,10 @@ use super::Translator;
 use super::expressions::Typed;
 use crate::java::arithmetic::apply;
 use crate::java::bytecode::{Native, Op, Operator, Primitive, Value};
-use crate::java::compiler::Checked;
 use crate::java::compiler::emitter::{Code, code};
 use crate::java::compiler::symbols::{BOOLEAN, INT, Type};
 use crate::java::compiler::typing;
+use crate::java::compiler::{Checked, Role};
 use crate::java::syntax::tree::*;
 use crate::message::message;
 
@@ -46,7 +46,8 @@ pub fn binary_expression<'a>(
     left: &'a Expression,
     right: &'a Expression,
 ) -> Checked<Typed> {
-    let (left, right) = (cx.value(left, None)?, cx.value(right, None)?);
+    let left = cx.value(left, None).map_err(|error| cx.as_peer(error, left, right, Role::Value))?;
+    let right = cx.value(right, None).map_err(|error| cx.demand(error, right, Role::Value, Some(&left.of)))?;
     binary(cx, at, operator, left, right)
 }
 
@@ -170,7 +171,7 @@ pub fn conditional<'a>(
 }
 
 /// The library prints floating-point numbers, so those are joined when the program runs.
-fn constant_text(typed: &Typed) -> Option<Vec<u16>> {
+pub fn constant_text(typed: &Typed) -> Option<Vec<u16>> {
     let text = match typed.constant.as_ref()? {
         Constant::Text(text) => return Some(text.clone()),
         Constant::Number(Primitive::Char, Value::Int(unit)) => return Some(vec![*unit as u16]),

@@ -3,8 +3,9 @@
 use super::Translator;
 use super::calls::Argument;
 use super::expressions::Typed;
+use super::operators::constant_text;
 use crate::java::compiler::typing::{ArgumentType, Candidates, Resolution, Selected, Tie};
-use crate::java::compiler::{Checked, Error};
+use crate::java::compiler::{Checked, Error, ReferenceKind};
 use crate::java::syntax::tree::Position;
 
 /// A lambda that it had to compile is replaced by its code.
@@ -31,7 +32,18 @@ pub fn select<'a>(
         // The function is read to its end, so that one correction covers all such calls.
         cx.findings.errors.push(error);
     }
+    let (owner, declaration) =
+        (cx.symbols.method(selected.method).owner, cx.symbols.method(selected.method).declaration);
+    cx.refer(at, ReferenceKind::Call, owner, &declaration.name, declaration.at);
+    if let Some(reference) = cx.last_reference(at) {
+        reference.arguments = arguments.iter().map(constant).collect();
+    }
     Ok(selected)
+}
+
+pub fn constant(argument: &Argument<'_>) -> Option<String> {
+    let Argument::Typed(typed) = argument else { return None };
+    Some(String::from_utf16_lossy(&constant_text(typed)?))
 }
 
 fn types<'t>(arguments: &'t [Argument<'_>]) -> Vec<ArgumentType<'t>> {

@@ -4,10 +4,10 @@ use super::Translator;
 use super::expressions::{Qualifier, Typed};
 use super::operators::binary;
 use crate::java::bytecode::{Op, Operator, Primitive, Value};
-use crate::java::compiler::Checked;
 use crate::java::compiler::emitter::{Code, Frame, Step, code};
 use crate::java::compiler::resolver::{Binding, Local};
 use crate::java::compiler::symbols::{FieldId, INT, Symbols, Type, VariableId};
+use crate::java::compiler::{Checked, ReferenceKind, Role};
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
 use crate::message::message;
 
@@ -80,10 +80,20 @@ impl VariableAccess {
         Self { at, storage, of }
     }
 
+    fn refer(&self, cx: &mut Translator<'_, '_>, kind: ReferenceKind) {
+        if let Storage::Static(_, id) | Storage::Field(_, id) = self.storage
+            && let Some(declaration) = cx.symbols.field(id).declaration
+        {
+            cx.refer(self.at, kind, cx.symbols.field(id).owner, &declaration.name, declaration.at);
+        }
+    }
+
     pub fn read(self, cx: &mut Translator<'_, '_>) -> Typed {
+        self.refer(cx, ReferenceKind::Read);
         let Self { at, storage, of } = self;
         let (code, described, constant, declared) = match storage {
             Storage::Local(Local { name, slot, variable, is_captured, .. }) => {
+                cx.findings.used.extend(cx.findings.sources.get(&variable).into_iter().flatten());
                 let check =
                     (cx.variables.starts_unset(variable) && !is_captured).then(|| Step::Use(slot, at, name.clone()));
                 if is_captured {
@@ -152,7 +162,9 @@ impl VariableAccess {
         value: &'a Expression,
         yields_old: Option<bool>,
     ) -> Checked<Typed> {
-        let mut found = Self::new(cx, target)?;
+        let role = if operator.is_some() { Role::Updated } else { Role::Assigned };
+        let mut found = Self::new(cx, target).map_err(|error| cx.as_peer(error, target, value, role))?;
+        found.refer(cx, ReferenceKind::Write);
         let (at, of) = (found.at, found.of.clone());
         let (before, address, store) = found.address(cx, operator.is_some())?;
         let result = yields_old.map(|_| cx.frame.slot());
@@ -160,7 +172,13 @@ impl VariableAccess {
             result.filter(|_| yields_old == Some(is_old)).map(|slot| code![Op::Duplicate, Op::Store(slot)])
         };
         let value = match operator {
-            None => cx.expression_as(value, &of)?,
+            None => {
+                let (mark, code) = (cx.findings.used.len(), cx.expression_as(value, &of)?);
+                if let Storage::Local(local) = &found.storage {
+                    cx.note_sources(local, mark);
+                }
+                code
+            }
             Some(operator) => {
                 let (mut old, operand) = (found.read(cx), cx.value(value, None)?);
                 old.code.push(keep(true));

@@ -12,5 +12,5 @@ pub use self::conversions::{Operand, is_castable, joined_type, narrowed_type, op
 pub use self::declarations::{check_annotations, check_class};
 pub use self::exceptions::Thrown;
 pub use self::inference::{CLASS_STEPS, EXPRESSION_STEPS, Inference};
-pub use self::overloads::{ArgumentType, Candidates, Resolution, Selected, Shape, Tie};
+pub use self::overloads::{ArgumentType, Candidates, Phase, Resolution, Selected, Shape, Tie};
 pub use self::variables::Variables;

@@ -20,6 +20,8 @@ pub enum ArgumentType<'t> {
     /// The result of a generic call, which has unknowns.
     Call(&'t Type),
     Function(&'t Shape),
+    /// It has an error, and fits any parameter.
+    Invalid,
 }
 
 /// What a lambda or method reference requires of an interface, whatever the types (JLS 15.12.2.1).
@@ -85,19 +87,21 @@ impl ArgumentType<'_> {
     fn known(&self) -> Option<&Type> {
         match self {
             ArgumentType::Value(of, _) | ArgumentType::Call(of) => Some(of),
-            ArgumentType::Function(_) => None,
+            ArgumentType::Function(_) | ArgumentType::Invalid => None,
         }
     }
 
     fn passed(&self) -> Passed<'_> {
         match self {
             ArgumentType::Value(of, _) | ArgumentType::Call(of) => Passed::Value(of),
+            ArgumentType::Invalid => Passed::Value(&Type::Null),
             ArgumentType::Function(shape) => Passed::Function(&shape.arities),
         }
     }
 
     fn fits(&self, symbols: &Symbols<'_>, inference: &mut Inference, parameter: &Type, may_box: bool) -> bool {
         match *self {
+            ArgumentType::Invalid => true,
             ArgumentType::Value(of, branches) => {
                 // The type arguments of a branch were inferred without a target, so their common type is tried first.
                 let is_whole = branches.iter().all(|of| of.is_reference() && parameter.is_reference());

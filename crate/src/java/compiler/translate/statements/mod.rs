@@ -175,6 +175,7 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             .as_ref()
             .map(|_| self.cx.symbols.declared_type(variable, self.cx.resolver.place()))
             .transpose()?;
+        let mark = self.cx.findings.used.len();
         let value = variable.value.as_ref().map(|value| self.cx.value(value, declared.as_ref())).transpose()?;
         let Some(of) = declared.or_else(|| Some(value.as_ref()?.of.clone()).filter(|of| *of != Type::Null)) else {
             return self.cx.error(variable.at, message!("java-needs-type", name = &*variable.name));
@@ -185,6 +186,7 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             self.cx.variables.leave_unset(local.variable);
             return Ok((Op::Unset(local.slot).into(), local));
         };
+        self.cx.note_sources(&local, mark);
         self.cx.variables.initialize(local.variable, constant);
         Ok((code.then(Op::Store(local.slot)), local))
     }
@@ -275,7 +277,8 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         of: &'a Expression,
         body: &'a Statement,
     ) -> Checked<Flow> {
-        let (of, at, source) = (self.cx.value(of, None)?, variable.at, self.cx.frame.slot());
+        let of = self.cx.value(of, None).map_err(|error| self.cx.as_iterable(error, of, variable))?;
+        let (at, source) = (variable.at, self.cx.frame.slot());
         let iterable = self.cx.symbols.required("java.lang", "Iterable")?;
         let (start, test, next, step);
         if let Type::Array(element) = &of.of {

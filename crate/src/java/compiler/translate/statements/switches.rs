@@ -61,7 +61,7 @@ impl<'a> Statements<'_, '_, 'a> {
     fn cases(&mut self, Switch { on, cases }: &'a Switch, end: Label) -> Checked<(Flow, bool)> {
         // Each case is linked in a pass over the code before it.
         self.cx.inference.spend(cases.len() * cases.len() / 8);
-        let on = self.cx.value(on, None)?;
+        let on = self.cx.deciding_value(on, None)?;
         let (at, slot, erased) = (on.at, self.cx.frame.slot(), self.cx.symbols.erasure(&on.of));
         let enumeration =
             erased.class().filter(|class| self.cx.symbols.class(*class).declaration.kind == ClassKind::Enum);

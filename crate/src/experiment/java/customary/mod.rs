@@ -1,0 +1,248 @@
+//! What a fragment of a Kafka application customarily uses without declaring it.
+//!
+//! It is checked with a plain declaration of each such name that it mentions. Its resolved references then tell which of
+//! them it needs, and how they must behave.
+
+mod clients;
+
+pub(super) use self::clients::{client_kind, serializer_of};
+
+use super::Config;
+use crate::experiment::ClientKind;
+use crate::java::{CompileError, Context, Inserted, Listings, Outline, Reference, Usage, test_statements};
+use crate::message::{Message, message};
+use crate::script::program::string_literal;
+
+pub(super) const NAMES: [&str; 10] =
+    ["props", "producer", "consumer", PROPERTIES_METHOD, "log", "logger", "running", "handle", "db", "args"];
+/// A whole file cannot declare these itself, so it gets them even if it has its imports.
+const EFFECTS: [&str; 3] = ["handle", "db", PROPERTIES_METHOD];
+
+const PROPERTIES_METHOD: &str = "customaryProperties";
+/// Without its end.
+const PROPERTIES: &str = r#"static Properties customaryProperties() {
+    Properties props = new Properties();
+    props.put("bootstrap.servers", "localhost:9092");
+    props.put("key.serializer", StringSerializer.class.getName());
+    props.put("value.serializer", StringSerializer.class.getName());
+    props.put("key.deserializer", StringDeserializer.class.getName());
+    props.put("value.deserializer", StringDeserializer.class.getName());
+    props.put("group.id", "my-group");
+    props.put("auto.offset.reset", "earliest");
+"#;
+
+/// The interpreter records a program's effects. On a JVM they are only printed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Runtime {
+    Interpreter,
+    Jvm,
+}
+
+const HANDLE: &str = "static void handle(ConsumerRecord<?, ?> record) {\n    steplog.app.Handler.handle(record);\n}";
+const JVM_HANDLE: &str = r#"static void handle(ConsumerRecord<?, ?> record) {
+    System.out.println(record.topic() + "-" + record.partition() + "@" + record.offset() + " " + record.value());
+}"#;
+
+/// The class that the interpreter's `handle` calls.
+const HANDLER_CLASS: &str = "steplog.app.Handler";
+
+const DATABASE: &str = "static final steplog.app.Database db = new steplog.app.Database();";
+const JVM_DATABASE: &str = include_str!("Database.java");
+
+/// Ctrl-C ends the loop, and leaves `main` time to close its clients.
+const SHUTDOWN_HOOK: &str = r#"static {
+    Thread main = Thread.currentThread();
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+        STOP
+        try {
+            main.join(5000);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }, "shutdown"));
+}"#;
+
+/// What a listing gets, apart from the behaviour of its clients.
+#[derive(Clone, PartialEq, Eq)]
+struct Needs {
+    is_fragment: bool,
+    names: Vec<&'static str>,
+    /// It then means the JDK's `TimeoutException`, and not Kafka's.
+    has_timed_get: bool,
+}
+
+impl Needs {
+    /// Before it has been checked.
+    fn assumed(outline: &Outline<'_>) -> Needs {
+        let may_need = |name: &&str| outline.has(&[name]) && outline.top_level().all(|item| item.name != *name);
+        Needs {
+            is_fragment: outline.is_fragment(),
+            names: NAMES.into_iter().filter(may_need).collect(),
+            has_timed_get: false,
+        }
+    }
+
+    fn context(&self, members: Vec<String>) -> Context {
+        let timeout = match self.has_timed_get {
+            true => "java.util.concurrent.TimeoutException",
+            false => "org.apache.kafka.common.errors.TimeoutException",
+        };
+        let preferred = vec!["org.apache.kafka.clients.consumer.Consumer", timeout, "org.junit.jupiter.api.Test"];
+        let members = if self.is_fragment { members } else { Vec::new() };
+        Context { is_fragment: self.is_fragment, members, preferred, ..Context::default() }
+    }
+
+    fn plain_context(&self, outline: &Outline<'_>) -> Context {
+        let declare = |name: &&str| match *name {
+            "props" => "static Properties props;".to_owned(),
+            name => member(name, outline, &Config::new(), Runtime::Interpreter),
+        };
+        self.context(self.names.iter().map(declare).collect())
+    }
+}
+
+/// For completion, which only needs the types of the names.
+pub(super) fn plain_context(outline: &Outline<'_>) -> Context {
+    let needs = Needs::assumed(outline);
+    Needs { is_fragment: needs.is_fragment || outline.needs("db"), ..needs }.plain_context(outline)
+}
+
+/// The result of checking listings.
+pub(super) struct Analysis {
+    pub usage: Usage,
+    pub errors: Vec<CompileError>,
+    needs: Vec<Needs>,
+    /// The statements that run the first listing's tests, if it has no others to run.
+    tests: Option<String>,
+}
+
+/// The contexts in which listings run.
+#[derive(Debug, Default)]
+pub(super) struct Customs {
+    pub contexts: Vec<Context>,
+    /// The customary names that they use.
+    pub names: Vec<&'static str>,
+    /// The clients that the contexts create.
+    pub clients: Vec<ClientKind>,
+    pub takes_config: bool,
+    pub notes: Vec<Message>,
+}
+
+impl Analysis {
+    /// Usually one check is enough. Each further one follows a change that cannot be undone, so they end.
+    pub fn of(listings: &Listings<'_>) -> Analysis {
+        let mut needs = Vec::from_iter(listings.outlines.iter().map(Needs::assumed));
+        loop {
+            let contexts = needs.iter().zip(&listings.outlines).map(|(needs, outline)| needs.plain_context(outline));
+            let (usage, mut errors) = listings.check(&Vec::from_iter(contexts));
+            let first = listings.outlines.first();
+            let has_own_start =
+                first.is_none_or(|it| it.has_statements() || it.has_bare_main() || it.main_class().is_some());
+            let tests = test_statements(&usage.classes).filter(|_| !has_own_start);
+            if tests.is_some() && first.is_some_and(|it| it.has(&["@", "Test", "("]) || it.has(&[".", "Test", "("])) {
+                errors.extend(CompileError::at_start(message!("fragment-test-arguments")));
+            }
+            let analysis = Analysis { usage, errors, needs, tests };
+            needs = listings.outlines.iter().enumerate().map(|(source, it)| analysis.revised(source, it)).collect();
+            if needs == analysis.needs {
+                return analysis;
+            }
+        }
+    }
+
+    fn references(&self, source: usize) -> impl Iterator<Item = &Reference> {
+        self.usage.references.iter().filter(move |reference| reference.source == source)
+    }
+
+    fn revised(&self, source: usize, outline: &Outline<'_>) -> Needs {
+        let mut needs = self.needs[source].clone();
+        let mut lacked = self.errors.iter().filter(|it| it.source == source).flat_map(|it| &it.unresolved);
+        let offered = if source == 0 && outline.lacks_imports() { &NAMES[..] } else { &EFFECTS };
+        needs.is_fragment |= lacked.any(|it| offered.contains(&&*it.name)) || (source == 0 && self.tests.is_some());
+        for it in self.references(source) {
+            needs.has_timed_get |= it.calls("get") && it.arguments.len() == 2 && it.owner.contains("Future");
+            if it.is_to_context() && outline.means_own_variable(&it.name, it.at) {
+                needs.names.retain(|name| *name != it.name);
+            }
+        }
+        needs
+    }
+
+    pub fn can_run(&self) -> bool {
+        self.usage.has_main || self.tests.is_some()
+    }
+
+    /// Whether it uses the supplied `handle(record)`.
+    pub fn calls_handle(&self) -> bool {
+        self.usage.references.iter().any(|it| it.calls("handle") && (it.is_to_context() || it.owner == HANDLER_CLASS))
+    }
+
+    /// `config` is added to `props`.
+    pub fn customs(&self, listings: &Listings<'_>, config: &Config, runtime: Runtime) -> Customs {
+        let mut customs = Customs::default();
+        for (source, (outline, needs)) in listings.outlines.iter().zip(&self.needs).enumerate() {
+            let references = Vec::from_iter(self.references(source));
+            let uses = |name| references.iter().any(|it| it.is_to_context() && it.name == name);
+            let declare = |name| member(name, outline, config, runtime);
+            let mut context = needs.context(Vec::from_iter(uses("props").then(|| declare("props"))));
+            let has_main = source == 0 && self.can_run() && !outline.has_bare_main();
+            clients::Fragment { outline, references: &references, config, has_main }
+                .add_clients(&mut context, &mut customs);
+            if !context.members.is_empty() || uses(PROPERTIES_METHOD) {
+                context.members.push(declare(PROPERTIES_METHOD));
+                customs.takes_config = true;
+            }
+            let others = NAMES.into_iter().skip_while(|name| *name != "log");
+            context.has_arguments =
+                uses("args") || (outline.main_class().is_some() && outline.mentioned.contains(&"args"));
+            let others =
+                others.filter(|name| needs.is_fragment && (uses(name) || (*name == "args" && context.has_arguments)));
+            context.members.extend(others.map(declare));
+            let tests = self.tests.clone().filter(|_| source == 0);
+            context.inserted.extend(tests.map(|code| (usize::MAX, Inserted::Statements(code))));
+            customs.names.extend(NAMES.into_iter().filter(|name| *name != PROPERTIES_METHOD && uses(name)));
+            customs.contexts.push(context);
+        }
+        customs
+    }
+}
+
+/// A client has no value here.
+fn member(name: &str, outline: &Outline<'_>, config: &Config, runtime: Runtime) -> String {
+    let is_jvm = runtime == Runtime::Jvm;
+    match name {
+        "props" => "static Properties props = customaryProperties();".to_owned(),
+        "producer" | "consumer" => format!("static {} {name};", clients::customary_type(name)),
+        PROPERTIES_METHOD => properties(config),
+        "running" => running_flag(name, outline.has(&[name, "."]), true),
+        "handle" => if is_jvm { JVM_HANDLE } else { HANDLE }.to_owned(),
+        "db" => if is_jvm { JVM_DATABASE.trim_end() } else { DATABASE }.to_owned(),
+        "args" => "static String[] args;".to_owned(),
+        _ => format!("static final Logger {name} = LoggerFactory.getLogger(\"app\");"),
+    }
+}
+
+/// A variable that has the value `initial` until Ctrl-C.
+pub(super) fn running_flag(name: &str, is_atomic: bool, initial: bool) -> String {
+    let (declaration, stop) = match is_atomic {
+        true => {
+            (format!("final AtomicBoolean {name} = new AtomicBoolean({initial})"), format!("{name}.set({});", !initial))
+        }
+        false => (format!("volatile boolean {name} = {initial}"), format!("{name} = {};", !initial)),
+    };
+    format!("static {declaration};\n{}", SHUTDOWN_HOOK.replace("STOP", &stop))
+}
+
+fn properties(config: &Config) -> String {
+    let settings: String = config.iter().map(|(key, value)| put("props", key, value)).collect();
+    format!("{PROPERTIES}{settings}    return props;\n}}")
+}
+
+/// The members of a file for a JVM that stand in for what an experiment supplies.
+pub(super) fn jvm_stand_ins(config: &Config) -> String {
+    [JVM_HANDLE, JVM_DATABASE, &properties(config), &properties(&Config::new())].join("\n")
+}
+
+fn put(properties: &str, key: &str, value: &str) -> String {
+    format!("    {properties}.put({}, {});\n", string_literal(key), string_literal(value))
+}

@@ -1,0 +1,76 @@
+//! Prepares one listing among others to run, for the page and for `steplog run`.
+
+use std::sync::Arc;
+
+use serde::Serialize;
+
+use super::Config;
+use super::compiler::{Compilation, compile, with_library};
+use super::demos::Demo;
+use super::settings::ListedSetting;
+use super::supply::{SuppliedName, supply};
+use crate::java::{CompileError, Source, is_only_classes, with_dependencies};
+use crate::message::Message;
+
+#[derive(Debug, Default, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub struct JavaCheck {
+    /// The program, and those of the other sources that it needs. An error's `source` is an index into these.
+    pub(crate) sources: Vec<Source>,
+    pub(crate) errors: Vec<CompileError>,
+    /// Whether it has a `main`, statements or tests.
+    can_run: bool,
+    takes_arguments: bool,
+    /// The customary names that it uses.
+    customary: Vec<String>,
+    /// The other names that it got.
+    pub(crate) supplied: Vec<SuppliedName>,
+    pub(crate) settings: Vec<ListedSetting>,
+    pub(crate) notes: Vec<Message>,
+    demos: Vec<Demo>,
+    /// `None` if it has errors.
+    #[serde(skip)]
+    pub(crate) compilation: Option<Arc<Compilation>>,
+}
+
+impl JavaCheck {
+    /// The first source is the program, and the others have only classes for it.
+    pub fn of(sources: Vec<Source>) -> JavaCheck {
+        JavaCheck::in_text(sources, Some(0))
+    }
+
+    /// The first source is the program. The next `earlier` ones precede it in a text, the nearest first. Without that
+    /// number it gets only the customary names, as an experiment's program does.
+    pub(crate) fn in_text(mut all: Vec<Source>, earlier: Option<usize>) -> JavaCheck {
+        all.iter_mut().for_each(|source| source.supplied.clear());
+        let mut check = JavaCheck { sources: needed(&mut all), ..JavaCheck::default() };
+        let mut compiled = compile(&check.sources, &Config::new());
+        if let (Err(_), Some(earlier), [own, others @ ..]) = (&compiled, earlier, &all[..])
+            && let Ok(Some(result)) = with_library(|library| supply(library, own, others, earlier))
+        {
+            (check.sources, check.supplied) = (result.sources, result.names);
+            compiled =
+                if result.errors.is_empty() { compile(&check.sources, &Config::new()) } else { Err(result.errors) };
+        }
+        match compiled {
+            Ok(done) => JavaCheck {
+                can_run: done.can_run,
+                takes_arguments: done.takes_arguments,
+                customary: done.customs.names.iter().map(|name| name.to_string()).collect(),
+                settings: done.settings.clone(),
+                notes: done.customs.notes.clone(),
+                demos: done.demos.clone(),
+                compilation: Some(done),
+                ..check
+            },
+            Err(errors) => JavaCheck { errors, ..check },
+        }
+    }
+}
+
+/// A page's set-up blocks are among the sources too, so their classes can be found there.
+pub(crate) fn needed(all: &mut [Source]) -> Vec<Source> {
+    all.iter_mut().filter(|source| is_only_classes(&source.setup)).for_each(|source| source.setup.clear());
+    all.split_first().map_or_else(|| vec![Source::default()], |(own, others)| with_dependencies(own, others))
+}

@@ -1,0 +1,50 @@
+//! Copies a declaration from an earlier listing, with the statements that only configure it.
+
+use super::{Candidate, Origin};
+use crate::java::{Item, ItemKind, Outline, Role, Unresolved};
+
+/// How the names of the methods begin that configure their receiver.
+const SETTERS: [&str; 4] = ["put", "set", "add", "remove"];
+
+/// From the first listing at or after `nearest` that declares it. The nearest listing is first.
+pub(super) fn declaration(listings: &[Outline<'_>], nearest: usize, name: &Unresolved) -> Option<Candidate> {
+    let declares = |item: &Item<'_>| {
+        item.name == name.name && if name.is_method { item.kind == ItemKind::Method } else { item.is_variable() }
+    };
+    let mut all = listings.iter().enumerate().skip(nearest);
+    let (index, position) = all.find_map(|(index, it)| Some((index, it.items.iter().rposition(declares)?)))?;
+    let (item, later) = listings[index].items[position..].split_first()?;
+    let origin = Origin::Earlier { index, is_variable: !name.is_method };
+    let candidate = |code, is_certain| Some(Candidate { code, origin, is_certain });
+    let of = match item.kind {
+        ItemKind::Method => return candidate(format!("static {}", item.code), true),
+        ItemKind::Variable { of, .. } if name.role == Role::Assigned => {
+            return candidate(format!("static {of} {};", item.name), true);
+        }
+        ItemKind::Variable { of, has_value: true } => of,
+        _ => return None,
+    };
+    // A text goes on configuring it in the listings that follow.
+    let between = listings[nearest..index].iter().rev().flat_map(|listing| &listing.items).map(|it| (it, 1));
+    let (mut statements, mut is_whole) = (String::new(), true);
+    for (other, depth) in later.iter().map(|it| (it, item.depth)).chain(between).filter(|(it, _)| it.name == item.name)
+    {
+        match other.kind {
+            ItemKind::Call { method } if SETTERS.iter().any(|setter| method.starts_with(setter)) => {
+                match other.depth == depth {
+                    true => statements += &format!("\n    {};", other.code),
+                    false => is_whole = false,
+                }
+            }
+            ItemKind::Assignment => return None,
+            _ => {}
+        }
+    }
+    // Only a field is in scope in methods and classes, but it needs a type.
+    let code = match (of, statements.is_empty()) {
+        ("var", _) => format!("var {};{}", item.code, statements.replace("\n    ", "\n")),
+        (_, true) => format!("static {of} {};", item.code),
+        (_, false) => format!("static {of} {};\nstatic {{{statements}\n}}", item.code),
+    };
+    candidate(code, is_whole)
+}

@@ -1,0 +1,139 @@
+//! What checking a program finds besides errors: the members that it refers to, and how it uses a name that it lacks.
+
+use super::symbols::{ClassId, Symbols, Type};
+use crate::java::syntax::tree::{CONSTRUCTOR, Modifiers, Position};
+
+/// A function with an error counts only up to that.
+#[derive(Debug, Default)]
+pub(crate) struct Usage {
+    pub has_main: bool,
+    /// In the order of the text, and without those of supplied lines.
+    pub references: Vec<Reference>,
+    /// Those of the first file that can have instances.
+    pub classes: Vec<DeclaredClass>,
+}
+
+/// A resolved use of a field, method or constructor. A method reference counts as a call.
+#[derive(Debug)]
+pub(crate) struct Reference {
+    pub source: usize,
+    pub at: Position,
+    /// The full name of the class that declares it.
+    pub owner: String,
+    pub name: String,
+    /// `None` if that is in another file.
+    pub declared_at: Option<Position>,
+    pub is_to_library: bool,
+    pub kind: ReferenceKind,
+    /// Of a field: its value is in the condition of a branch or loop.
+    pub is_in_condition: bool,
+    /// Of a call: the variable before its dot.
+    pub receiver: Option<String>,
+    /// Of a call: each argument's text, if it is a constant.
+    pub arguments: Vec<Option<String>>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ReferenceKind {
+    Read,
+    Write,
+    Call,
+}
+
+impl Reference {
+    /// `names` are separated by spaces.
+    pub fn calls(&self, names: &str) -> bool {
+        self.kind == ReferenceKind::Call && names.split(' ').any(|name| name == self.name)
+    }
+
+    pub fn is_constructor(&self) -> bool {
+        self.name == CONSTRUCTOR
+    }
+
+    /// Whether its target is among the members of a fragment's [`crate::java::Context`].
+    pub fn is_to_context(&self) -> bool {
+        self.declared_at.is_some_and(|at| at.column == 0)
+    }
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct DeclaredClass {
+    /// As code writes it.
+    pub name: String,
+    /// The full name of each supertype that is raw, or whose type arguments all accept a string.
+    pub string_supertypes: Vec<String>,
+    /// By their full names.
+    pub annotations: Vec<String>,
+    /// Each annotation of its methods with the method's name, the inherited ones first.
+    pub annotated: Vec<(String, String)>,
+}
+
+impl DeclaredClass {
+    pub(super) fn all(symbols: &Symbols<'_>) -> Vec<DeclaredClass> {
+        let is_wanted = |id: &ClassId| {
+            let class = symbols.class(*id);
+            class.place.unit == symbols.main_unit() && !class.is_local && !class.is_abstract()
+        };
+        symbols.class_ids().filter(is_wanted).map(|id| DeclaredClass::of(symbols, id)).collect()
+    }
+
+    fn of(symbols: &Symbols<'_>, id: ClassId) -> DeclaredClass {
+        let annotations = |modifiers: &Modifiers, owner| {
+            let resolved = symbols.resolve_all(&modifiers.annotations, &symbols.inside(owner)).unwrap_or_default();
+            Vec::from_iter(resolved.iter().filter_map(Type::class).map(|class| symbols.class(class).name.clone()))
+        };
+        let (class, mut string_supertypes, mut annotated) = (symbols.class(id), Vec::new(), Vec::new());
+        for &ancestor in class.ancestors.iter().rev() {
+            let accepts_string = |argument: &Type| symbols.is_erased_subtype(&symbols.string(), argument);
+            if symbols
+                .as_ancestor(&symbols.own_type(id), ancestor)
+                .is_some_and(|it| it.parts().iter().all(accepts_string))
+            {
+                string_supertypes.push(symbols.class(ancestor).name.clone());
+            }
+            for method in &symbols.class(ancestor).methods {
+                let declaration = symbols.method(*method).declaration;
+                for annotation in annotations(&declaration.modifiers, ancestor) {
+                    let entry = (annotation, declaration.name.to_string());
+                    annotated.extend((!annotated.contains(&entry)).then_some(entry));
+                }
+            }
+        }
+        let (name, annotations) = (class.name.replace('$', "."), annotations(&class.declaration.modifiers, id));
+        DeclaredClass { name, string_supertypes, annotations, annotated }
+    }
+}
+
+/// A name that nothing declares, and what its use demands. Types are written as in code.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Unresolved {
+    pub name: String,
+    pub is_method: bool,
+    /// The names in scope that are a typo away, without those of a fragment's context.
+    pub similar: Vec<String>,
+    pub role: Role,
+    /// The types that would fit. Empty if that is not known.
+    pub wanted: Vec<String>,
+    /// The first argument of the call that it belongs to, if that is a constant.
+    pub key: Option<String>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) enum Role {
+    /// Its function has an earlier error.
+    Unreached,
+    #[default]
+    Value,
+    /// It is a class before a dot.
+    Class,
+    /// A call whose result is not used.
+    Statement,
+    /// The target of `=`.
+    Assigned,
+    /// The target of `++` or `+=`.
+    Updated,
+    /// With the names of the parameters that could take it.
+    Argument(Vec<String>),
+    /// With the boxed types of the arguments, if they compile.
+    Receiver { method: String, arguments: Vec<String> },
+}

@@ -1,0 +1,64 @@
+//! Writes the statements that run a listing's `@Test` methods, as JUnit 4 and 5 do.
+
+use super::compiler::DeclaredClass;
+
+const SKIPPED: &str = "Ignore Disabled";
+
+/// `None` if there is no test. Each gets an instance of its own, and the statements throw if any has failed.
+pub(crate) fn test_statements(classes: &[DeclaredClass]) -> Option<String> {
+    let mut code = String::new();
+    for class in classes.iter().filter(|class| !methods(class, "Test").is_empty()) {
+        let calls = |on: &str, annotations, is_reversed: bool| {
+            let mut calls = Vec::from_iter(methods(class, annotations).iter().map(|name| format!("{on}.{name}();\n")));
+            if is_reversed {
+                calls.reverse();
+            }
+            calls.concat()
+        };
+        let name = &class.name;
+        if class.annotations.iter().any(|annotation| is_one_of(annotation, SKIPPED)) {
+            code += &format!("System.out.println(\"{name} skipped\");\n");
+            continue;
+        }
+        let (before, after) =
+            (calls("        test", "Before BeforeEach", false), calls("        test", "After AfterEach", true));
+        code += &calls(name, "BeforeClass BeforeAll", false);
+        for test in methods(class, "Test") {
+            code += &match methods(class, SKIPPED).contains(&test) {
+                true => format!("System.out.println(\"{test} skipped\");\n"),
+                false => format!(
+                    r#"try {{
+    var test = new {name}();
+    try {{
+{before}        test.{test}();
+    }} finally {{
+{after}    }}
+    System.out.println("{test} passed");
+}} catch (Throwable thrown) {{
+    failures++;
+    System.out.println("{test} failed");
+    thrown.printStackTrace();
+}}
+"#
+                ),
+            };
+        }
+        code += &calls(name, "AfterClass AfterAll", true);
+    }
+    (!code.is_empty()).then(|| {
+        format!("int failures = 0;\n{code}if (failures > 0) throw new AssertionError(\"failed tests: \" + failures);")
+    })
+}
+
+fn methods<'a>(class: &'a DeclaredClass, annotations: &str) -> Vec<&'a str> {
+    class
+        .annotated
+        .iter()
+        .filter(|(annotation, _)| is_one_of(annotation, annotations))
+        .map(|(_, name)| &**name)
+        .collect()
+}
+
+fn is_one_of(annotation: &str, names: &str) -> bool {
+    annotation.starts_with("org.junit.") && names.split(' ').any(|name| annotation.rsplit('.').next() == Some(name))
+}

@@ -1,0 +1,125 @@
+//! Repairs what copying from a web page does to a listing. Literals and comments stay as they are.
+
+use super::lexer::{Ignored, closing, split};
+use crate::pasted::{ENTITIES, half_width, is_dash};
+
+/// What sites put beside a listing.
+const LABELS: [&str; 6] = ["复制代码", "代码解读", "一键复制", "复制", "Copy code", "Copy"];
+/// Each opening quote, with those that can close it.
+const QUOTES: [(&str, &[&str]); 7] = [
+    ("“", &["”", "“", "\""]),
+    ("”", &["”", "“", "\""]),
+    ("&quot;", &["&quot;"]),
+    ("&#34;", &["&#34;"]),
+    ("\"\"\"", &["\"\"\""]),
+    ("\"", &["\""]),
+    ("'", &["'"]),
+];
+
+/// The text without what only our lexer ignores.
+pub(in crate::java) fn for_javac(text: &str) -> String {
+    let (mut plain, mut ignored) = (text.to_owned(), Vec::new());
+    split(text, 1, &mut ignored).ok();
+    for Ignored { bytes, is_ellipsis, .. } in ignored.into_iter().rev() {
+        let spaces = " ".repeat(text[bytes.clone()].chars().count());
+        plain.replace_range(bytes, if is_ellipsis { "/* ... */" } else { &spaces });
+    }
+    plain
+}
+
+/// `None` if it has no line numbers, fences, labels, entities or lookalike characters.
+pub(in crate::java) fn repaired(text: &str) -> Option<String> {
+    let mut lines: Vec<&str> = text.split('\n').collect();
+    let first = lines.iter().position(|line| !is_frame(line))?;
+    lines.truncate(lines.iter().rposition(|line| !is_frame(line))? + 1);
+    let lines = &lines[first..];
+    let code = without_line_numbers(lines).unwrap_or_else(|| lines.join("\n"));
+    let fixed = with_ascii(without_label(&code).unwrap_or(&code));
+    (fixed.trim() != text.trim()).then_some(fixed)
+}
+
+/// Whether a line before or after the code is a fence, a label, or from a column of line numbers.
+fn is_frame(line: &str) -> bool {
+    let line = line.trim();
+    line.starts_with("```")
+        || line.starts_with("~~~")
+        || line.eq_ignore_ascii_case("java")
+        || LABELS.contains(&line.trim_start_matches("java").trim())
+        || line.trim_end_matches('.').chars().all(|c| c.is_ascii_digit()) && !line.starts_with('.')
+}
+
+/// Some sites join the language and the label to the first line.
+fn without_label(code: &str) -> Option<&str> {
+    code.trim_start_matches(|c: char| c.is_ascii_alphabetic() || c == ' ').strip_prefix(LABELS[0])
+}
+
+/// `None` unless each line that is not blank begins with a number, and these increase.
+fn without_line_numbers(lines: &[&str]) -> Option<String> {
+    let (mut code, mut last) = (Vec::new(), None);
+    for line in lines.iter().map(|line| line.trim_start()).filter(|line| !line.is_empty()) {
+        let rest = line.trim_start_matches(|c: char| c.is_ascii_digit());
+        let number = line[..line.len() - rest.len()].parse::<u16>().ok();
+        (number > std::mem::replace(&mut last, number)).then_some(())?;
+        let rest = rest.strip_prefix(" |").or_else(|| rest.strip_prefix(['.', ':', '|', '、'])).unwrap_or(rest);
+        code.push(rest.strip_prefix([' ', '\t']).unwrap_or(rest));
+    }
+    Some(code.join("\n"))
+}
+
+fn with_ascii(mut rest: &str) -> String {
+    let mut fixed = String::new();
+    while let Some(first) = rest.chars().next() {
+        let comment = [("//", "\n"), ("/*", "*/")].into_iter().find(|(open, _)| rest.starts_with(open));
+        if let Some((_, close)) = comment {
+            let end = rest[2..].find(close).map_or(rest.len(), |at| 2 + at + close.len());
+            fixed.push_str(&rest[..end]);
+            rest = &rest[end..];
+        } else if let Some((quote, content, after)) = literal(rest) {
+            fixed.extend([quote, content, quote]);
+            rest = after;
+        } else if let Some((entity, meaning)) = ENTITIES.into_iter().find(|(entity, _)| rest.starts_with(entity)) {
+            fixed.push_str(meaning);
+            rest = &rest[entity.len()..];
+        } else if let Some(after) = rest.strip_prefix(LABELS[0]) {
+            rest = after;
+        } else {
+            fixed.push(if is_dash(first) { '-' } else { half_width(first) });
+            rest = &rest[first.len_utf8()..];
+        }
+    }
+    fixed
+}
+
+/// Java's quote for the literal with which the text begins, its content, and the text after it.
+fn literal(text: &str) -> Option<(&str, &str, &str)> {
+    let (open, closers) = QUOTES.into_iter().find(|(open, _)| text.starts_with(open))?;
+    let rest = &text[open.len()..];
+    let within = if open == "\"\"\"" { rest } else { rest.split('\n').next()? };
+    let (end, close) = closers.iter().filter_map(|close| Some((closing(within, close)?, close.len()))).min()?;
+    Some((if open.starts_with(['"', '\'']) { open } else { "\"" }, &rest[..end], &rest[end + close..]))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_a_page_adds_is_removed() {
+        for copied in [
+            "```java\nf(\"a\");\n  g(x < 1);\n```\n",
+            " 9 f(\"a\");\n10   g(x < 1);",
+            "1\n2\nf(&quot;a&quot;);\n  g(x &lt; 1);\n复制代码",
+            "java复制代码f（“a”）；\n  g(x < 1);复制代码\n12",
+        ] {
+            assert_eq!(repaired(copied).as_deref(), Some("f(\"a\");\n  g(x < 1);"), "{copied}");
+        }
+    }
+
+    #[test]
+    fn literals_and_comments_stay() {
+        let code = "f(\"“&lt;”\u{a0}复制代码\\\"，\", '；', \"\"\"\n```\n1 （\"\"\"); // “a”\n/* ； */";
+        assert_eq!(repaired(code), None);
+        assert_eq!(for_javac(code), code);
+        assert_eq!(repaired("f(“你好，世界”);").as_deref(), Some("f(\"你好，世界\");"));
+    }
+}

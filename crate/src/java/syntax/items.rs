@@ -1,0 +1,62 @@
+//! The declarations and simple statements of a listing at any depth, as text that can be copied to another.
+
+use super::Parser;
+use super::tree::{Expression, ExpressionKind, Position};
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Item<'a> {
+    pub name: &'a str,
+    pub at: Position,
+    pub kind: ItemKind<'a>,
+    /// A variable from its name on, a method after its modifiers, or a statement without its semicolon.
+    pub code: &'a str,
+    /// 1 for what stands directly in the listing, and one more in each statement or method around it.
+    pub depth: usize,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ItemKind<'a> {
+    /// A field or local variable, with the text of its type. No parameter is an item.
+    Variable {
+        of: &'a str,
+        has_value: bool,
+    },
+    /// In the parentheses of a `for` or a `try`.
+    HeaderVariable,
+    Method,
+    /// The statement `name.method(…)`.
+    Call {
+        method: &'a str,
+    },
+    /// The statement `name = …`.
+    Assignment,
+}
+
+impl Item<'_> {
+    pub fn is_variable(&self) -> bool {
+        matches!(self.kind, ItemKind::Variable { .. } | ItemKind::HeaderVariable)
+    }
+}
+
+impl<'a> Parser<'a> {
+    /// Its code is from the token `first` to the last one that was read. `name` is a token too.
+    pub(super) fn add_item(&mut self, first: usize, name: usize, kind: ItemKind<'a>, depth: usize) {
+        let (code, name) = (&self.source[self.token(first).start..self.end()], self.token(name));
+        let item = Item { name: name.text, at: name.at, kind, code, depth };
+        self.items.iter_mut().for_each(|items| items.push(item));
+    }
+
+    /// The expression, which began at the token `first`, is a statement.
+    pub(super) fn add_effect(&mut self, first: usize, expression: &Expression) {
+        let (variable, kind) = match &expression.kind {
+            ExpressionKind::Call { receiver: Some(receiver), .. } => {
+                (receiver, ItemKind::Call { method: self.token(first + 2).text })
+            }
+            ExpressionKind::Assign { operator: None, target, .. } => (target, ItemKind::Assignment),
+            _ => return,
+        };
+        if let ExpressionKind::Name(_) = variable.kind {
+            self.add_item(first, first, kind, self.depth);
+        }
+    }
+}

@@ -1,0 +1,123 @@
+// What the compiler supplies to a listing, what it refuses to invent, and what it shows besides the output.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { type Source, checkJava } from "../../www/pkg/steplog.js";
+import { FEED, LISTINGS } from "../java/listings.ts";
+import { checkLast, runListing } from "../support/java-listing.ts";
+
+const errorsOf = (...blocks: string[]): string =>
+  checkLast(...blocks)
+    .errors.map(({ message }) => message.en)
+    .join("\n");
+
+function printed(sources: Source[], code = 0, ...others: Source[][]): string {
+  const { state, output } = runListing(sources, ...others);
+  assert.deepEqual(state, { kind: "exited", code }, JSON.stringify(output));
+  return output.flatMap(({ text, isError }) => (isError ? [] : text)).join("\n");
+}
+
+for (const [name, { blocks, prints, reads }] of Object.entries(LISTINGS))
+  test(name, () => {
+    assert.equal(errorsOf(...blocks), "");
+    assert.equal(printed(checkLast(...blocks).sources, 0, ...(reads ? [checkLast(FEED).sources] : [])), prints);
+  });
+
+test("nothing is supplied that would hide a mistake or decide a branch", () => {
+  for (const [expected, ...blocks] of [
+    [/did you mean `producer/, `prodcuer.send(new ProducerRecord<>("t", "v"));`],
+    [/did you mean `topics/, `var topics = "t"; consumer.subscribe(List.of(topic));`],
+    [/did you mean `process/, `void process(int a) {} proces(1);`],
+    [/did you mean `handle/, `hanlde(1);`],
+    [/`commitSync`/, `commitSync();`],
+    [/`producer` here: move/, `try { var producer = new KafkaProducer<>(props); } finally { producer.close(); }`],
+    [/`record` here: move/, `for (var record : consumer.poll(timeout)) {} System.out.println(record.value());`],
+    [/`isValid`: declare/, `if (isValid(1)) save(1);`],
+    [/`topic`: declare/, `save(topic); if (topic.equals("a")) save(1);`],
+    [/`key`: declare/, `switch (key) { default: save(1); }`],
+    [/`key`: declare/, `boolean isVip = key.startsWith("v"); if (isVip) save(1);`],
+    [/`offset`: declare/, `long next; next = offset; if (next > 0) save(1);`],
+    [/class `Audit`/, `props.put("interceptor.classes", Audit.class.getName());`],
+    [/expected `}`/, `while (running) {\n  for (int i : new int[1]) {\n    save(i);\n  save(2);\n}`],
+    [/`storedOffset`: declare/, `consumer.seek(tp, storedOffset(tp));`],
+    [/`assertSent`/, `@Test void sends() { assertSent(1); }`],
+    [/arguments of `@Test`/, `@org.junit.Test(expected = Error.class) public void sends() {}`],
+    [/`sent`: declare/, `Object sent = producer.send(new ProducerRecord<>("t", "v"));`, `save(sent);`],
+    [/`sent`: declare/, `int send() { producer.flush(); return 1; } int sent = send();`, `save(sent);`],
+    [/`topic`: declare/, `import java.util.*; class A { public static void main(String[] a) { List.of(topic); } }`],
+  ] as [RegExp, ...string[]][])
+    assert.match(errorsOf(...blocks), expected, blocks.join("\n"));
+});
+
+test("an experiment's program gets only the customary names", () => {
+  assert.equal(checkJava([{ name: "A.java", text: "save(producer);" }]).errors.length, 1);
+});
+
+test("all remaining names are reported at once, and one correction declares them", () => {
+  const text = `import java.util.*;\nif (isOpen) System.out.println(kettle);\nwhile (cups < 3) save(topic, saucer, cups++);`;
+  assert.deepEqual(errorsOf(text).match(/(?<=variable `)\w+/g), ["isOpen", "kettle", "cups", "saucer"]);
+  assert.equal(errorsOf(checkLast(text).errors.at(-1)?.correction?.text ?? assert.fail()), "");
+  assert.deepEqual(
+    errorsOf("int a = shop.size();\nif (a > limit) { var b = java.util.List.of(cups); save(b); }").match(
+      /(?<=variable `)\w+/g,
+    ),
+    ["shop", "limit", "cups"],
+  );
+});
+
+test("one correction repairs a pasted listing", () => {
+  const [error] = checkLast("```java\n1 if (1 &lt; 2)\n2   System.out.println(“a，&lt;”)；\n```\n复制代码").errors;
+  assert.equal(printed(checkLast(error?.correction?.text ?? "").sources), "a，&lt;");
+});
+
+test("a failing test fails the program, after the others have run", () => {
+  const text = `import org.junit.*; public class ShopTest {
+    @After public void close() { System.out.println("closed"); }
+    @Test public void one() { Assert.assertEquals(1, 2); }
+    @Test public void two() {} }`;
+  assert.equal(printed(checkLast(text).sources, 1), "closed\none failed\nclosed\ntwo passed");
+});
+
+test("a class and a fragment get the arguments", () => {
+  const statement = `System.out.println(args.length + args[1]);`;
+  for (const text of [statement, `class A { public static void main(String[] args) { ${statement} } }`]) {
+    const { sources, takesArguments } = checkLast({ text, arguments: ["", '"a b\\'] });
+    assert.deepEqual([takesArguments, printed(sources)], [true, '2"a b\\']);
+  }
+});
+
+test("settings are listed beside Kafka's defaults, unless the listing does more", () => {
+  const text = `conf.put(ProducerConfig.LINGER_MS_CONFIG, 2 * 10); conf.put("ack", "" + new Object()); conf.put("ssl.key.password", "x");`;
+  assert.deepEqual(
+    checkLast(text).settings.map((row) => [row.key, row.value, row.default.en]),
+    [
+      ["linger.ms", "20", "5"],
+      ["ack", '"" + new Object()', "no client of Kafka 4.3 has this key (did you mean `acks`?)"],
+      ["ssl.key.password", "[hidden]", "none"],
+    ],
+  );
+  assert.deepEqual(checkLast(text + FEED).settings, []);
+});
+
+test("a setting that comes too late for the supplied client is named", () => {
+  assert.match(checkLast(`{\nprops.put("acks", "0"); ${FEED} }`).notes[0]?.en ?? "", /before line 2 changes `props`/);
+});
+
+test("a partitioner or an interceptor alone can be tried out", () => {
+  const rest = "public void close() {} public void configure(Map<String, ?> all) {}";
+  for (const [expected, text] of [
+    [
+      /key=null, value=order-5\) -> partition 2/,
+      `public class Last implements Partitioner { ${rest}
+      public int partition(String t, Object k, byte[] kb, Object v, byte[] vb, Cluster c) { return c.partitionCountForTopic(t) - 1; } }`,
+    ],
+    [
+      /poll\(\) -> key=null, value=ORDER-5/,
+      `public class Loud implements ProducerInterceptor<String, String> { ${rest}
+      public ProducerRecord<String, String> onSend(ProducerRecord<String, String> it) { return new ProducerRecord<>(it.topic(), it.value().toUpperCase()); } }`,
+    ],
+  ] as const) {
+    const { sources, demos } = checkLast(text);
+    assert.match(printed(sources.map((source) => ({ ...source, supplied: demos[0]?.code }))), expected);
+  }
+});

@@ -1,0 +1,120 @@
+// What the compiler says of a listing without errors: the supplied names, its settings, and ways to try it out.
+
+import { css, html, nothing, type TemplateResult } from "lit";
+
+import type { JavaCheck, Source } from "../../engine/index.js";
+import type { Language } from "../../messages/language.js";
+import { listingMessages } from "../../messages/listing.js";
+import { withInlineCode } from "../../playground/inline-code.js";
+import type { Button } from "../../playground/java-programs.js";
+
+export interface PreparationActions {
+  button: Button;
+  /** The text may have changed since the check. */
+  compile: () => Promise<JavaCheck | undefined> | JavaCheck | undefined;
+  start: (sources: Source[]) => unknown;
+  /** It is changed in place, and applies from the next start. */
+  args: string[];
+}
+
+/** Spaces separate arguments, except in double quotes. */
+const split = (line: string): string[] =>
+  Array.from(line.matchAll(/"([^"]*)"|\S+/g), ([word, quoted]) => quoted ?? word);
+const joined = (args: string[]): string => args.map((word) => (/^\S+$/.test(word) ? word : `"${word}"`)).join(" ");
+
+function suppliedView({ customary, supplied }: JavaCheck, language: Language): unknown {
+  const [text, names] = [listingMessages[language], [...new Set([...customary, ...supplied.map(({ name }) => name)])]];
+  if (names.length === 0) return nothing;
+  return html`<details>
+    <summary>${text.supplied}${withInlineCode(names.map((name) => `\`${name}\``).join(text.separator))}</summary>
+    ${supplied.map(({ code, isFromEarlier }) => html`<pre>${`// ${isFromEarlier ? text.fromEarlier : text.fromUse}\n${code}`}</pre>`)}
+    <p>${text.seeCompleteFile}</p>
+  </details>`;
+}
+
+function settingsView({ settings }: JavaCheck, language: Language): unknown {
+  if (settings.length === 0) return nothing;
+  return html`<table>
+    <tr>
+      ${listingMessages[language].columns.map((title) => html`<th>${title}</th>`)}
+    </tr>
+    ${settings.map(
+      (row) =>
+        html`<tr>
+          <td>${row.key}</td>
+          <td><b>${row.value}</b></td>
+          <td>${withInlineCode(row.default[language])}</td>
+        </tr>`,
+    )}
+  </table>`;
+}
+
+function argumentsInput(args: string[], language: Language): TemplateResult {
+  const change = ({ currentTarget: input }: Event): void => {
+    if (input instanceof HTMLInputElement) args.splice(0, Infinity, ...split(input.value));
+  };
+  // A host such as mdBook turns pages on plain keys.
+  return html`<label>
+    ${listingMessages[language].programArguments}
+    <input
+      spellcheck="false"
+      .value=${joined(args)}
+      @change=${change}
+      @keydown=${(event: Event) => event.stopPropagation()}
+    />
+  </label>`;
+}
+
+export function preparationView(
+  check: JavaCheck,
+  { button, compile, start, args }: PreparationActions,
+  language: Language,
+): TemplateResult {
+  const startDemo = async (index: number): Promise<void> => {
+    const current = await compile();
+    const [[own, ...others], demo] = [current?.sources ?? [], current?.demos[index]];
+    if (own && demo) await start([{ ...own, supplied: (own.supplied ?? "") + demo.code }, ...others]);
+  };
+  return html`<div class="preparation">
+    ${check.demos.map(({ label }, index) => button(withInlineCode(label[language]), () => startDemo(index)))}
+    ${settingsView(check, language)} ${check.takesArguments ? argumentsInput(args, language) : nothing}
+    ${check.notes.map((note) => html`<p>${withInlineCode(note[language])}</p>`)} ${suppliedView(check, language)}
+  </div>`;
+}
+
+export const preparationStyles = css`
+  .preparation {
+    font-size: 12.5px;
+    overflow-wrap: anywhere;
+  }
+  .preparation > *,
+  .preparation details > :not(summary) {
+    margin: 6px 0 0;
+  }
+  .preparation label {
+    display: flex;
+    align-items: center;
+    gap: 8px;
+  }
+  .preparation input {
+    flex: 1;
+    min-width: 0;
+  }
+  .preparation summary {
+    color: var(--_soft);
+    cursor: pointer;
+  }
+  .preparation :is(pre, td, input) {
+    font: 12px/1.5 var(--_mono);
+    white-space: pre-wrap;
+  }
+  .preparation table {
+    border-collapse: collapse;
+  }
+  .preparation :is(th, td) {
+    min-width: 5em;
+    padding: 2px 14px 2px 0;
+    border-bottom: 1px solid var(--_line);
+    text-align: start;
+  }
+`;
