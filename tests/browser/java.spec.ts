@@ -77,7 +77,7 @@ test("a blocked send says why and is skipped, and Share warns of a password", as
   await button(blocked, "Run").click();
   await expect(blocked.locator(".hint")).toContainText("t has no partition 1");
   await button(blocked, "Skip 60 s").click();
-  await expect(blocked.locator(".summary")).toContainText("Failed to send 1 record to t: TimeoutException");
+  await expect(blocked.locator(".hint")).toContainText("Failed to send 1 record to t: TimeoutException");
   await button(page, "Share").click();
   await expect(share).not.toContainText("password");
   await page.keyboard.press("Escape");

@@ -278,7 +278,7 @@ test("rapid clicks in any order leave a consistent lab", async ({ lab }) => {
 });
 
 for (const [thread, rows] of [
-  ["any", [/thread 1\s+A1\s*$/, /thread 2\s+A2\s*$/]],
+  ["any", [/thread 1\s+A2\s*$/, /thread 2\s+A1\s*$/]],
   ["key", [/thread 1\s+A1\s*$/, /thread 2\s+B1\s*$/]],
 ] as const)
   test(`a consumer's card shows what its worker threads have: ${thread}`, async ({ lab }) => {

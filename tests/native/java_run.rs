@@ -406,3 +406,10 @@ fn a_fragment_gets_the_arguments_and_the_declarations_of_earlier_files() {
     let note = format!("steplog: {second} does not declare `cups`, so it gets: static int cups = 2;\n");
     assert_eq!(run(&[&first, &second, "--arg", "a", "--arg=-b"]), ended(0, "2-b", &note));
 }
+
+#[test]
+fn a_test_that_does_not_finish_fails_the_command() {
+    let files = Files::new();
+    let test = files.write("A.java", "@Test void waits() throws Exception { Thread.sleep(60_000); }");
+    assert_eq!(run(&[&test, "--until", "5s"]).0, 130);
+}

@@ -54,7 +54,7 @@ fn a_requirement_with_a_mistake_is_refused() {
 
 #[test]
 fn an_exercise_that_could_not_be_solved_is_refused() {
-    assert_refused("Duration.ZERO).forEach", "§second).forEach", "cannot find the variable `second`");
+    assert_refused("Duration.ZERO).forEach", "§second).forEach", "cannot find the variable `second`: declare it");
     assert_refused(
         "task =",
         "faults = §[\"failover\"]\ntask =",

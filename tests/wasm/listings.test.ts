@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { type Source, checkJava } from "../../www/pkg/steplog.js";
+import { type Source, checkJava, jvmFiles } from "../../www/pkg/steplog.js";
 import { FEED, LISTINGS } from "../java/listings.ts";
 import { checkLast, runListing } from "../support/java-listing.ts";
 
@@ -29,7 +29,7 @@ test("nothing is supplied that would hide a mistake or decide a branch", () => {
     [/did you mean `topics/, `var topics = "t"; consumer.subscribe(List.of(topic));`],
     [/did you mean `process/, `void process(int a) {} proces(1);`],
     [/did you mean `handle/, `hanlde(1);`],
-    [/`commitSync`/, `commitSync();`],
+    [/mean `consumer.commitSync`/, `commitSync();`],
     [/`producer` here: move/, `try { var producer = new KafkaProducer<>(props); } finally { producer.close(); }`],
     [/`record` here: move/, `for (var record : consumer.poll(timeout)) {} System.out.println(record.value());`],
     [/`isValid`: declare/, `if (isValid(1)) save(1);`],
@@ -39,6 +39,11 @@ test("nothing is supplied that would hide a mistake or decide a branch", () => {
     [/`offset`: declare/, `long next; next = offset; if (next > 0) save(1);`],
     [/class `Audit`/, `props.put("interceptor.classes", Audit.class.getName());`],
     [/expected `}`/, `while (running) {\n  for (int i : new int[1]) {\n    save(i);\n  save(2);\n}`],
+    [/`key`: declare/, `var it = new ProducerRecord<>("t", key, "v"); if (it.key().equals("vip")) save(1);`],
+    [/`cups`: declare/, `List<Integer> cups = new ArrayList<>(); for (int i : new int[2]) cups.add(i);`, `save(cups);`],
+    [/use `assertTrue`/, `@Test void sends() { assert 1 == 2; }`],
+    [/`checkEquals`: declare/, `@Test void sends() { checkEquals(1, 2); }`],
+    [/`record`: declare/, `@Test void sends() { assertNotNull(record.value()); }`],
     [/`storedOffset`: declare/, `consumer.seek(tp, storedOffset(tp));`],
     [/`assertSent`/, `@Test void sends() { assertSent(1); }`],
     [/arguments of `@Test`/, `@org.junit.Test(expected = Error.class) public void sends() {}`],
@@ -118,6 +123,47 @@ test("a partitioner or an interceptor alone can be tried out", () => {
     ],
   ] as const) {
     const { sources, demos } = checkLast(text);
-    assert.match(printed(sources.map((source) => ({ ...source, supplied: demos[0]?.code }))), expected);
+    assert.match(printed(sources.map((source) => ({ ...source, supplied: demos.map(({ code }) => code) }))), expected);
   }
+});
+
+test("tests run after the listing's own statements", () => {
+  assert.equal(
+    printed(checkLast(`System.out.println(1); @Test void one() { fail("x"); }`).sources, 1),
+    "1\none failed",
+  );
+});
+
+test("the offered declarations and imports compile", () => {
+  for (const text of [
+    "if (amount > limit && order.isPaid()) save(order.getId());",
+    "import java.util.List;\nclass A { Properties a; Admin b; }",
+  ])
+    assert.equal(errorsOf(checkLast(text).errors.at(-1)?.correction?.text ?? assert.fail(text)), "");
+});
+
+test("each public class gets a file for javac", () => {
+  const files = jvmFiles(checkLast("public class A {}\npublic class B { Set<A> all; }").sources);
+  assert.deepEqual(
+    files.map(({ name, text }) => [name, text.match(/import|class \w/g)]),
+    [
+      ["A.java", ["import", "class A"]],
+      ["B.java", ["import", "class B"]],
+    ],
+  );
+});
+
+test("invalid settings and an earlier `props` that does not apply are named", () => {
+  const note = (...blocks: string[]): string => checkLast(...blocks).notes[0]?.en ?? "";
+  assert.match(note(`props.put("acks", "0"); props.put("enable.idempotence", true);`), /Must set acks to all/);
+  assert.equal(note(`props.put("enable.auto.commit", true);`), "");
+  assert.match(note("var props = new Properties();", "new KafkaProducer<>(props).close();"), /not those of an earlier/);
+});
+
+test("a failed send and an uncommitted transaction are named, whatever the program prints", () => {
+  const notice = (text: string): string =>
+    runListing(checkLast(`${text} System.out.println("sent");`).sources).notices[0]?.en ?? "";
+  assert.match(notice(`props.put("max.request.size", 10); ${FEED}`), /Failed to send 1 record.*RecordTooLarge/);
+  assert.match(notice(`producer.beginTransaction(); ${FEED}`), /commitTransaction/);
+  assert.equal(notice(`producer.beginTransaction(); ${FEED} producer.commitTransaction();`), "");
 });

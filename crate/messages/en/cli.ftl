@@ -53,6 +53,6 @@ run-java-broker-count = expected a number from 1 to { $max }
 run-java-too-few-brokers = each replica of `{ $name }` needs its own broker: use --brokers { $replicas }
 run-java-stopped-virtual = stopped { $names } with Ctrl-C after { $time } of virtual time. Use --until to choose another time.
 run-java-too-many-events = stopped after { $time } of virtual time and { $millions } million events. Does a loop send without a pause? To continue, choose a time with --until
-run-java-progress = still running after { $time } of virtual time; records sent: { $count }
+run-java-progress = still running after { $time } of virtual time; records sent: { $count }. To end sooner, press Ctrl-C or use a smaller --until
 run-java-stopped = stopped { $names } with Ctrl-C after { $time }
 run-java-hooks-unfinished = killed { $name }, because its shutdown hooks had not finished { $time } after Ctrl-C

@@ -81,5 +81,6 @@ activity-no-poll = Its consumer completed no `poll`, so it read nothing.
 activity-none = It printed nothing, and sent and received no records.
 activity-unsent = It exited with { $records } for `{ $subject }` unacknowledged
 activity-unsent-advice = Records that were still in the producer's buffer are lost, as on a JVM. Call `close()` or `flush()` before the program ends.
+activity-open-transaction = It ended without a successful `commitTransaction()`. A `read_committed` consumer gets no record of an uncommitted transaction.
 activity-security-ignored = Its SSL and SASL settings were ignored, because it connects to steplog's cluster, which needs no login.
 activity-times-modelled = The time that sends take is modelled. It shows which setting is faster, not how fast Kafka is.

@@ -93,6 +93,7 @@ stall-callback = A callback is blocking the producer's only I/O thread, which se
 stall-linger = The producer waits up to { $ms } ms (`linger.ms`) for its batch to fill. `flush()` sends it at once.
 stall-unacknowledged = Records for `{ $partition }` are not acknowledged: { $why }. The producer tries for up to { $ms } ms (`delivery.timeout.ms`).
 stall-no-response = no leader has responded
+stall-partitioner = the partitioner chose it, but the topic's last partition is { $last }
 stall-error = the last error was { $error }
 
 idle-no-topic = No topic matches its subscription yet. Run a producer.

@@ -70,5 +70,6 @@ activity-no-poll = 消费者没有完成任何一次 `poll`，所以没有读取
 activity-none = 没有输出，也没有发送或收到消息。
 activity-unsent = 程序退出时，发往 `{ $subject }` 的 { $records }还没有得到确认
 activity-unsent-advice = 仍在生产者缓冲区中的消息会丢失，在 JVM 上也是如此。请在程序结束前调用 `close()` 或 `flush()`。
+activity-open-transaction = 程序结束时，有一个事务没有成功调用 `commitTransaction()`。`read_committed` 的消费者读不到未提交事务中的消息。
 activity-security-ignored = 已忽略 SSL 和 SASL 配置：程序连接的是 steplog 的集群，不需要认证。
 activity-times-modelled = 发送耗时来自模型：可以比较哪种配置更快，但不代表 Kafka 的实际性能。

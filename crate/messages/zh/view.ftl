@@ -90,6 +90,7 @@ stall-callback = 回调阻塞了生产者唯一的 I/O 线程。回调返回之�
 stall-linger = 生产者最多等待 { $ms } ms（`linger.ms`）来填满批次。调用 `flush()` 会立即发送。
 stall-unacknowledged = 发往 `{ $partition }` 的消息还没有得到确认：{ $why }。生产者最多尝试 { $ms } ms（`delivery.timeout.ms`）。
 stall-no-response = 没有收到 leader 的响应
+stall-partitioner = 分区器选择了它，但这个 topic 最大的分区号是 { $last }
 stall-error = 最近的错误是 { $error }
 
 idle-no-topic = 还没有 topic 与它的订阅匹配。请先运行生产者。

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::output::escape_controls;
-use crate::experiment::java::{Compilation, JavaCheck};
+use crate::experiment::java::{Compilation, JavaCheck, first_line};
 use crate::experiment::reader::{DEFAULT_SEED, NODES_MAX, PARTITIONS_MAX, ReadError, check_new_topic_name, normalize};
 use crate::experiment::{
     ADMIN, Client, ClientKind, Cluster, Experiment, Focus, Links, Opening, Role, RunMode, ServerNode, Text, Topic,
@@ -69,10 +69,10 @@ pub(crate) fn compile_files(
 }
 
 fn notes(check: &JavaCheck, file: &str) -> Vec<Message> {
-    let supplied = check.supplied.iter().map(|it| {
-        let code = it.code.split_once('\n').map_or_else(|| it.code.clone(), |(first, _)| format!("{first} …"));
-        message!("fragment-supplied", file, name = it.name, code)
-    });
+    let supplied = check
+        .supplied
+        .iter()
+        .map(|it| message!("fragment-supplied", file, name = it.name, code = first_line(&it.code)));
     let settings = check
         .settings
         .iter()
@@ -178,16 +178,19 @@ pub(crate) struct JavaRun {
     options: JavaOptions,
     /// For standard error, before the programs start. Empty, or whole lines.
     pub notes: String,
+    /// The programs that run tests.
+    tests: Vec<String>,
 }
 
 impl JavaRun {
     /// Each file with a `main` or statements is a program. The error names an invalid option, or says that there is none.
     pub fn new(files: Vec<CompiledFile>, options: JavaOptions) -> Result<JavaRun, Message> {
         options.check()?;
-        let (mut clients, mut programs) = (Vec::new(), Vec::new());
+        let (mut clients, mut programs, mut tests) = (Vec::new(), Vec::new(), Vec::new());
         for CompiledFile { path, sources, compilation, .. } in files.iter().filter(|file| file.compilation.can_run) {
             let is_unique = files.iter().filter(|other| file_name(&other.path) == file_name(path)).count() == 1;
             let name = if is_unique { file_name(path) } else { path };
+            tests.extend(compilation.has_tests.then(|| name.to_owned()));
             clients.push(Client { name: name.to_owned(), kind: compilation.kind, config: BTreeMap::new() });
             programs
                 .push(JavaProgram { stop_at: options.until, ..JavaProgram::new(sources.clone()) }.into_program(name));
@@ -218,7 +221,7 @@ impl JavaRun {
             left_out: Vec::new(),
         });
         let notes = own_lines(&Vec::from_iter(files.into_iter().flat_map(|file| file.notes)), options.language);
-        Ok(JavaRun { experiment, options, notes })
+        Ok(JavaRun { experiment, options, notes, tests })
     }
 
     /// The programs before their start. `epoch_ms` is the wall clock at [`Instant::ZERO`].
@@ -255,7 +258,7 @@ impl JavaRun {
         let count: u64 = self.activities(lab.programs()).map(|(_, activity)| activity.sent).sum();
         if count > 0 {
             let progress = message!("run-java-progress", time = seconds(lab.elapsed()), count);
-            print(Stream::Error, &format!("steplog: {}\n", progress.text(self.options.language)));
+            print(Stream::Error, &own_lines(&[progress], self.options.language));
         }
     }
 
@@ -266,7 +269,7 @@ impl JavaRun {
     }
 
     /// The exit code is 1 after a limit or something unsupported. Otherwise it is that of the first program that has not
-    /// exited with 0 or been stopped by `until`.
+    /// exited with 0 or been stopped by `until`. Tests must finish before that.
     pub fn conclude(&self, programs: &Programs, mode: RunMode) -> Conclusion {
         let exit = |(client, program): (usize, &Client)| match *programs.lifecycle(client).ending? {
             Ending::Exited { code, is_timed } => Some((program.name.clone(), code, is_timed)),
@@ -290,7 +293,10 @@ impl JavaRun {
             lines.push(message!("run-java-hooks-unfinished", name, time = seconds(HOOKS_MAX)));
         }
         lines.extend_from_slice(programs.failure_messages());
-        let own = exits.iter().filter(|(.., is_timed)| !is_timed).map(|(_, code, _)| code.unwrap_or(1));
+        let own = exits
+            .iter()
+            .filter(|(name, _, is_timed)| !is_timed || self.tests.contains(name))
+            .map(|(_, code, _)| code.unwrap_or(1));
         let exit_code = programs.failure_messages().iter().map(|_| 1).chain(own).find(|code| *code != 0).unwrap_or(0);
         // Like the operating system, it keeps the lowest byte.
         Conclusion { stderr: own_lines(&lines, self.options.language), status: exit_code as u8 }

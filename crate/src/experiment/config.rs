@@ -195,6 +195,15 @@ impl Experiment {
 }
 
 impl ClientKind {
+    pub(crate) fn config_error(self, keys: &BTreeMap<String, String>) -> Option<ConfigError> {
+        match self {
+            ClientKind::Producer => ProducerSettings::parse(keys).err(),
+            ClientKind::Consumer => ConsumerSettings::parse(keys).err(),
+            ClientKind::ShareConsumer => ShareConsumerSettings::parse(keys).err(),
+            ClientKind::Admin | ClientKind::Raw => AdminConfig::parse(keys).err(),
+        }
+    }
+
     pub(crate) fn known_keys(self) -> Vec<KnownKey> {
         match self {
             ClientKind::Producer => ProducerSettings::known_keys(),

@@ -1,11 +1,11 @@
-//! Rewrites the calls of a method that the library has removed.
+//! Corrects a listing: adds its missing imports, or rewrites the calls of a method that the library has removed.
 
 use serde::Serialize;
 
 use super::fragment::{Listing, words};
 use super::syntax::tree::{Expression, ExpressionKind, Position};
 use super::syntax::{self, Argument};
-use crate::message::Message;
+use crate::message::{Message, message};
 
 /// The text is parsed again for each.
 const CALLS_MAX: usize = 40;
@@ -35,13 +35,28 @@ pub(super) fn correct(listing: &Listing<'_>, replacement: &str, calls: &[Positio
         }));
     }
     if !listing.outline.lacks_imports() {
-        let imports = listing.imports(words(replacement).collect(), &[]);
-        if !imports.is_empty() {
-            text.insert_str(listing.outline.head_length(), &format!("\n{}", imports.trim_end()));
-        }
+        insert_imports(listing, words(replacement).collect(), &mut text);
     }
     codes.reverse();
     (text, codes)
+}
+
+/// `None` unless the name at the position lacks its import. It adds all that are missing.
+pub(super) fn add_imports(listing: &Listing<'_>, at: Position) -> Option<Correction> {
+    let line = listing.source.text.split('\n').nth(at.line.checked_sub(1)? as usize)?;
+    let name = String::from_iter(line.chars().skip(at.column as usize - 1).take_while(|c| syntax::is_word(*c)));
+    (!listing.outline.lacks_imports() && !listing.imports(vec![&name], &[]).is_empty()).then(|| {
+        let mut text = listing.source.text.clone();
+        insert_imports(listing, listing.outline.mentioned.clone(), &mut text);
+        Correction { label: message!("fragment-add-imports"), text, needs_edit: false }
+    })
+}
+
+fn insert_imports(listing: &Listing<'_>, names: Vec<&str>, text: &mut String) {
+    let imports = listing.imports(names, &[]);
+    if !imports.is_empty() {
+        text.insert_str(listing.outline.head_length(), &format!("\n{}", imports.trim_end()));
+    }
 }
 
 /// `None` if an argument with an effect would be evaluated twice.

@@ -3,8 +3,8 @@
 use serde::Serialize;
 
 use super::compiler::{self, Error, Unresolved, Usage};
-use super::correction::{Correction, correct};
-use super::fragment::{Completed, Context, Listing};
+use super::correction::{Correction, add_imports, correct};
+use super::fragment::{Completed, Context, Listing, split_public_classes};
 use super::syntax::tree::{Access, Position, Unit};
 use super::syntax::{self, Outline, SyntaxError};
 use super::{Bytecode, INTERNAL_PACKAGE, Source, dependencies};
@@ -117,6 +117,9 @@ impl Library {
                 }
             }
         }
+        if let Some((listing, error)) = listings.first().zip(reported.first_mut()).filter(|(_, it)| it.source == 0) {
+            error.correction = error.correction.take().or_else(|| add_imports(listing, error.at()));
+        }
         reported
     }
 
@@ -146,7 +149,7 @@ impl Listings<'_> {
     /// Each source as a file that javac accepts, if it compiles.
     pub fn whole_files(&self, contexts: &[Context]) -> Result<Vec<Source>, Vec<CompileError>> {
         let files = self.translate(contexts, &mut |_| Ok(()))?;
-        Ok(files.into_iter().map(|file| Source { text: syntax::for_javac(&file.text), ..file }).collect())
+        Ok(files.into_iter().flat_map(|file| split_public_classes(file.name, &syntax::for_javac(&file.text))).collect())
     }
 
     /// Completes the sources to files, and returns those. `compile` gets their trees after the library's.

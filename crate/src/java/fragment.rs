@@ -58,9 +58,7 @@ impl Listing<'_> {
             outline.package.as_ref().filter(|_| outline.parts.iter().all(|part| part.kind != PartKind::Package));
         let is_whole = outline.parts.iter().all(|part| !part.is_setup && part.ending.is_empty())
             && length == self.source.text.trim_ascii_end().len();
-        let is_public =
-            |part: &&Part<'_>| matches!(part.kind, PartKind::Class { head, .. } if head.contains("public "));
-        let public = outline.parts.iter().find(is_public).and_then(Part::class);
+        let public = outline.parts.iter().find_map(public_class);
         let class = public.or_else(|| outline.classes().next()).filter(|_| !context.is_fragment);
         let class = class.map_or_else(|| self.class_name(), String::from);
         file.file.name = format!("{class}.java");
@@ -184,6 +182,24 @@ impl Listing<'_> {
     fn copy(&self, file: &mut Completed, depth: usize, is_wanted: fn(&Part<'_>) -> bool) {
         self.outline.parts.iter().filter(|part| is_wanted(part)).for_each(|part| file.copy(depth, part));
     }
+}
+
+fn public_class<'a>(part: &Part<'a>) -> Option<&'a str> {
+    part.class().filter(|_| matches!(part.kind, PartKind::Class { head, .. } if head.contains("public ")))
+}
+
+/// javac needs a file for each. The first keeps the other classes.
+pub(super) fn split_public_classes(name: String, text: &str) -> Vec<Source> {
+    let (outline, mut files) = (Outline::of_text(text), vec![Source::new(name, text, "")]);
+    for (class, part) in outline.parts.iter().filter_map(|part| Some((public_class(part)?, part))).skip(1) {
+        files[0].text = files[0].text.replacen(part.text, "", 1);
+        files.push(Source::new(
+            format!("{class}.java"),
+            &format!("{}{}\n", &text[..outline.head_length()], part.text),
+            "",
+        ));
+    }
+    files
 }
 
 pub(super) fn words(code: &str) -> impl Iterator<Item = &str> {

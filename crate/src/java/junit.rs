@@ -1,6 +1,8 @@
 //! Writes the statements that run a listing's `@Test` methods, as JUnit 4 and 5 do.
 
 use super::compiler::DeclaredClass;
+use super::syntax::Outline;
+use crate::message::{Message, message};
 
 const SKIPPED: &str = "Ignore Disabled";
 
@@ -20,24 +22,26 @@ pub(crate) fn test_statements(classes: &[DeclaredClass]) -> Option<String> {
             code += &format!("System.out.println(\"{name} skipped\");\n");
             continue;
         }
-        let (before, after) =
-            (calls("        test", "Before BeforeEach", false), calls("        test", "After AfterEach", true));
+        let (before, after) = (
+            calls("        testInstance", "Before BeforeEach", false),
+            calls("        testInstance", "After AfterEach", true),
+        );
         code += &calls(name, "BeforeClass BeforeAll", false);
         for test in methods(class, "Test") {
             code += &match methods(class, SKIPPED).contains(&test) {
                 true => format!("System.out.println(\"{test} skipped\");\n"),
                 false => format!(
                     r#"try {{
-    var test = new {name}();
+    var testInstance = new {name}();
     try {{
-{before}        test.{test}();
+{before}        testInstance.{test}();
     }} finally {{
 {after}    }}
     System.out.println("{test} passed");
-}} catch (Throwable thrown) {{
-    failures++;
+}} catch (Throwable testFailure) {{
+    failedTests++;
     System.out.println("{test} failed");
-    thrown.printStackTrace();
+    testFailure.printStackTrace();
 }}
 "#
                 ),
@@ -46,8 +50,19 @@ pub(crate) fn test_statements(classes: &[DeclaredClass]) -> Option<String> {
         code += &calls(name, "AfterClass AfterAll", true);
     }
     (!code.is_empty()).then(|| {
-        format!("int failures = 0;\n{code}if (failures > 0) throw new AssertionError(\"failed tests: \" + failures);")
+        format!("int failedTests = 0;\n{code}if (failedTests > 0) throw new AssertionError(\"failed tests: \" + failedTests);")
     })
+}
+
+/// Why its tests could pass here and fail under JUnit, or cannot be started.
+pub(crate) fn test_refusal(outline: &Outline<'_>) -> Option<Message> {
+    if outline.has(&["@", "Test", "("]) || outline.has(&[".", "Test", "("]) {
+        Some(message!("fragment-test-arguments"))
+    } else if outline.has(&["assert"]) {
+        Some(message!("fragment-test-assert"))
+    } else {
+        (outline.has_bare_main() || outline.main_class().is_some()).then(|| message!("fragment-test-and-main"))
+    }
 }
 
 fn methods<'a>(class: &'a DeclaredClass, annotations: &str) -> Vec<&'a str> {

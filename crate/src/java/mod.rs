@@ -28,7 +28,7 @@ pub(crate) use self::correction::Correction;
 pub(crate) use self::dependencies::{is_only_classes, with_dependencies};
 pub(crate) use self::driver::{CompileError, Library, Listings, offer_repair};
 pub(crate) use self::fragment::{Context, Inserted};
-pub(crate) use self::junit::test_statements;
+pub(crate) use self::junit::{test_refusal, test_statements};
 pub use self::machine::Location;
 pub(crate) use self::machine::{Caller, Clock, Data, Exit, Host, Machine, Stream, ThreadState};
 pub(crate) use self::syntax::tree::Position;
@@ -50,10 +50,10 @@ pub struct Source {
     /// Its lines are numbered as in `text + "\n" + setup`.
     #[serde(default)]
     pub setup: String,
-    /// Set-up that was written for the names that it lacks. It is kept with the source, so that a link has the same
+    /// Set-up that was written for each name that it lacks. It is kept with the source, so that a link has the same
     /// program in every release. Its lines are numbered after those of `setup`.
     #[serde(default)]
-    pub(crate) supplied: String,
+    pub(crate) supplied: Vec<String>,
     /// Those of its `main`.
     #[serde(default)]
     pub(crate) arguments: Vec<String>,
@@ -75,7 +75,7 @@ impl Source {
 
     /// All of its texts but the name.
     pub(crate) fn texts(&self) -> impl Iterator<Item = &String> {
-        [&self.text, &self.setup, &self.supplied].into_iter().chain(&self.arguments)
+        [&self.text, &self.setup].into_iter().chain(&self.supplied).chain(&self.arguments)
     }
 
     /// The last line of `text`.

@@ -272,7 +272,12 @@ impl<'a> Checks<'a> {
         ensure(!self.scenario.is_hosted, || message!("control-hosted-java"))?;
         let bytes: usize = files
             .iter()
-            .map(|file| file.name.len() + file.texts().map(String::len).sum::<usize>() + file.arguments.len())
+            .map(|file| {
+                file.name.len()
+                    + file.texts().map(String::len).sum::<usize>()
+                    + file.supplied.len()
+                    + file.arguments.len()
+            })
             .sum();
         ensure((1..=ENTRIES_MAX).contains(&files.len()) && bytes <= JAVA_BYTES_MAX, || {
             message!("control-java-limit", files = ENTRIES_MAX, max = JAVA_BYTES_MAX)

@@ -206,7 +206,8 @@ export class StepPlayground extends Viewer<LiveRun> {
   /** A run opens on an exercise's program, or on one that the reader has edited or wants to. */
   #programToShow({ session, journal }: LiveRun, isNew: boolean): string | undefined {
     const [edited] = journal.flatMap(({ action }) => (action.kind === "program" ? action.client : []));
-    return session.exercise()?.program ?? edited ?? (isNew ? undefined : this.opening.program);
+    const [added] = journal.flatMap(({ action }) => (action.kind === "run-java" ? action.name : []));
+    return session.exercise()?.program ?? edited ?? (isNew ? undefined : (this.opening.program ?? added));
   }
 
   #show(run: LiveRun, scenario: Scenario, isNew: boolean): void {

@@ -189,9 +189,9 @@ export class JavaControls extends BlockControls implements JavaWatcher {
   #error(error: CompileError, sources: Source[]): TemplateResult {
     const [language, { source, message, correction }] = [languageOf(this), error];
     const text = javaMessages[language];
-    const correct = (corrected: string) => (): Promise<void> => {
+    const correct = (corrected: string) => (): Promise<unknown> => {
       this.edit(corrected);
-      return correction?.needsEdit ? Promise.resolve() : this.start();
+      return correction?.needsEdit ? this.#compile() : this.start();
     };
     // A correction would replace what the reader has typed since the compilation.
     const isCurrent = source === 0 && this.isConnected && sources[0]?.text === this.block.text;

@@ -33,6 +33,8 @@ pub(crate) enum Stall<'a> {
     },
     Unacknowledged {
         partition: &'a TopicPartition,
+        /// Of its topic, if a partitioner has chosen one that does not exist.
+        last_partition: Option<i32>,
         limit_ms: i64,
     },
 }
@@ -62,7 +64,13 @@ impl Producer {
         } else if !is_due && now_ms - batch.created_ms <= self.config.linger_ms {
             Some(Stall::Linger { limit_ms: self.config.linger_ms })
         } else {
-            Some(Stall::Unacknowledged { partition: &batch.partition, limit_ms: self.config.delivery_timeout_ms })
+            let count = self.network.metadata.partition_count(&batch.partition.topic);
+            let last_partition = count.map(|count| count - 1).filter(|last| *last < batch.partition.partition);
+            Some(Stall::Unacknowledged {
+                partition: &batch.partition,
+                last_partition,
+                limit_ms: self.config.delivery_timeout_ms,
+            })
         }
     }
 }

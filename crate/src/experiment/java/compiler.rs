@@ -39,6 +39,7 @@ pub(crate) struct Compilation {
     pub kind: ClientKind,
     /// It uses the supplied `handle(record)`.
     pub calls_handle: bool,
+    pub has_tests: bool,
     /// It reads the arguments of `main`.
     pub takes_arguments: bool,
     pub settings: Vec<ListedSetting>,
@@ -69,6 +70,7 @@ impl Compilation {
         let lines = Message::list(outline.ellipses.iter().map(Message::verbatim).collect());
         customs.notes.extend((!outline.ellipses.is_empty()).then(|| message!("fragment-ellipsis", lines)));
         customs.notes.extend(outline.is_cut_off().then(|| message!("fragment-cut-off")));
+        let settings = listed_settings(source, &usage.references, &mut customs.notes);
         let creates = |kind: &ClientKind| {
             customs.clients.contains(kind)
                 || usage.references.iter().any(|it| it.is_constructor() && client_kind(&it.owner) == Some(*kind))
@@ -77,8 +79,9 @@ impl Compilation {
             can_run: analysis.can_run(),
             kind: KINDS.into_iter().find(creates).unwrap_or(ClientKind::Admin),
             calls_handle: analysis.calls_handle(),
+            has_tests: analysis.tests.is_some(),
             takes_arguments: analysis.can_run() && outline.mentioned.contains(&"args"),
-            settings: listed_settings(source, &usage.references),
+            settings,
             demos: if analysis.can_run() { Vec::new() } else { demos(outline, usage) },
             customs,
             input: Arc::clone(input),

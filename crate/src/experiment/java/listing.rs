@@ -9,8 +9,9 @@ use super::compiler::{Compilation, compile, with_library};
 use super::demos::Demo;
 use super::settings::ListedSetting;
 use super::supply::{SuppliedName, supply};
-use crate::java::{CompileError, Source, is_only_classes, with_dependencies};
-use crate::message::Message;
+use crate::experiment::ClientKind;
+use crate::java::{CompileError, Outline, Source, is_only_classes, with_dependencies};
+use crate::message::{Message, message};
 
 #[derive(Debug, Default, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -53,13 +54,25 @@ impl JavaCheck {
             compiled =
                 if result.errors.is_empty() { compile(&check.sources, &Config::new()) } else { Err(result.errors) };
         }
+        let declares_props = |source: &Source| {
+            Outline::of_text(&source.text).items.iter().any(|it| it.name == "props" && it.is_variable())
+        };
+        let hides_props =
+            compiled.as_ref().is_ok_and(|done| done.customs.names.contains(&"props") && done.kind != ClientKind::Admin)
+                && all.iter().skip(1).take(earlier.unwrap_or(0)).any(declares_props);
         match compiled {
             Ok(done) => JavaCheck {
                 can_run: done.can_run,
                 takes_arguments: done.takes_arguments,
                 customary: done.customs.names.iter().map(|name| name.to_string()).collect(),
                 settings: done.settings.clone(),
-                notes: done.customs.notes.clone(),
+                notes: done
+                    .customs
+                    .notes
+                    .iter()
+                    .cloned()
+                    .chain(hides_props.then(|| message!("fragment-other-props")))
+                    .collect(),
                 demos: done.demos.clone(),
                 compilation: Some(done),
                 ..check

@@ -14,6 +14,7 @@ pub(crate) use self::compiler::library_classes;
 pub(crate) use self::compiler::{Compilation, executable, jvm_files};
 pub use self::listing::JavaCheck;
 pub(crate) use self::listing::needed;
+pub(crate) use self::supply::first_line;
 use super::{Client, Experiment};
 use crate::java::{CompileError, Source, erase_members};
 use crate::message::message;

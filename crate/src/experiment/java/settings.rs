@@ -2,7 +2,9 @@
 
 use serde::Serialize;
 
+use super::Config;
 use super::customary::client_kind;
+use crate::client::ConfigError;
 use crate::client::config::KnownKey;
 use crate::experiment::ClientKind;
 use crate::java::{Reference, Source, last_argument};
@@ -50,6 +52,20 @@ impl ClientKeys {
         nearest_within(key, self.all().map(|known| known.name), 2)
     }
 
+    /// What the client that has these keys would throw.
+    fn rejection(&self, mut config: Config) -> Option<Message> {
+        config.retain(|key, _| self.is_known(key) && !key.ends_with("serializer") && !key.contains(".class"));
+        let kind = self
+            .0
+            .iter()
+            .map(|(kind, _)| *kind)
+            .find(|kind| config.keys().all(|key| self.find(*kind, key).is_some()))?;
+        config.insert("bootstrap.servers".into(), "localhost:9092".into());
+        config.extend(kind.is_consumer().then(|| ("group.id".into(), "my-group".into())));
+        let ConfigError::Thrown(exception) = kind.config_error(&config)? else { return None };
+        Some(message!("fragment-invalid-settings", client = kind.name(), exception = exception.to_string()))
+    }
+
     /// It names the clients if they differ.
     fn describe_default(&self, key: &str) -> Message {
         let text = |known: &KnownKey| {
@@ -76,8 +92,12 @@ pub(super) fn set_key(call: &Reference) -> Option<&str> {
     call.arguments.first().filter(|_| call.calls("put setProperty") && call.owner.starts_with("java.util."))?.as_deref()
 }
 
-/// Empty if the listing has something else to show: it prints, or works with a client.
-pub(super) fn listed_settings(source: &Source, references: &[Reference]) -> Vec<ListedSetting> {
+/// Empty if the listing has something else to show: it prints, or works with a client. It notes invalid values.
+pub(super) fn listed_settings(
+    source: &Source,
+    references: &[Reference],
+    notes: &mut Vec<Message>,
+) -> Vec<ListedSetting> {
     let last_line = source.last_line();
     let own = references.iter().filter(|it| it.source == 0 && it.at.line <= last_line);
     let works = |it: &Reference| {
@@ -94,6 +114,11 @@ pub(super) fn listed_settings(source: &Source, references: &[Reference]) -> Vec<
         call.receiver.as_deref() == Some("props")
             || calls.iter().any(|(key, other)| other.receiver == call.receiver && keys.is_known(key))
     };
+    let first = calls.iter().find(|(_, call)| is_for_client(call)).map(|(_, call)| &call.receiver);
+    let of_first = calls.iter().filter(|(_, call)| Some(&call.receiver) == first);
+    notes.extend(keys.rejection(
+        of_first.filter_map(|(key, call)| Some((key.to_string(), call.arguments.last()?.clone()?))).collect(),
+    ));
     let setting = |(key, call): &(&str, &Reference)| {
         let value = call.arguments.last()?.as_deref().or_else(|| last_argument(&source.text, call.at))?;
         // Kafka's logs hide these too.

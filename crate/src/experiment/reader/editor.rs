@@ -52,7 +52,7 @@ const TABLES: [(&str, &str); 27] = [
     ("topic", "name partitions replication_factor assignment config only"),
     (
         "client",
-        "name label kind config program java setup classes start_at stop_at endless restart_after processing handle_as min_poll tables fixed use only",
+        "name label kind config program java args setup classes start_at stop_at endless restart_after processing handle_as min_poll tables fixed use only",
     ),
     (
         "fault",

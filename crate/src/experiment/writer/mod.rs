@@ -236,7 +236,7 @@ impl Writer {
         if !own.arguments.is_empty() {
             self.value("args", list(own.arguments.iter().map(|argument| string(argument))));
         }
-        let setup = [&*own.supplied, &own.setup].concat();
+        let setup = String::from_iter(own.supplied.iter().flat_map(|code| [code, "\n"])) + &own.setup;
         if !setup.is_empty() {
             self.value("setup", multiline(setup.trim_end()));
         }

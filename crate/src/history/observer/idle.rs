@@ -62,9 +62,12 @@ impl Observer<'_> {
             Stall::NoMetadata { topic, limit_ms } => blocked(message!("stall-metadata", topic), limit_ms),
             Stall::FullBuffer { limit_ms } => blocked(message!("stall-buffer"), limit_ms),
             Stall::Linger { limit_ms } => message!("stall-linger", ms = limit_ms),
-            Stall::Unacknowledged { partition, limit_ms } => {
-                let why =
-                    history.error.map_or_else(|| message!("stall-no-response"), |error| message!("stall-error", error));
+            Stall::Unacknowledged { partition, last_partition, limit_ms } => {
+                let why = match (last_partition, history.error) {
+                    (Some(last), _) => message!("stall-partitioner", last),
+                    (_, Some(error)) => message!("stall-error", error),
+                    _ => message!("stall-no-response"),
+                };
                 message!("stall-unacknowledged", partition = topics::display(partition), why, ms = limit_ms)
             }
         })

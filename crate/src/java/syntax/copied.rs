@@ -32,9 +32,10 @@ pub(in crate::java) fn repaired(text: &str) -> Option<String> {
     let mut lines: Vec<&str> = text.split('\n').collect();
     let first = lines.iter().position(|line| !is_frame(line))?;
     lines.truncate(lines.iter().rposition(|line| !is_frame(line))? + 1);
-    let lines = &lines[first..];
+    let lines = &mut lines[first..];
+    lines[0] = without_label(lines[0]).unwrap_or(lines[0]);
     let code = without_line_numbers(lines).unwrap_or_else(|| lines.join("\n"));
-    let fixed = with_ascii(without_label(&code).unwrap_or(&code));
+    let fixed = with_ascii(&code);
     (fixed.trim() != text.trim()).then_some(fixed)
 }
 
@@ -106,6 +107,7 @@ mod tests {
     #[test]
     fn what_a_page_adds_is_removed() {
         for copied in [
+            "java复制代码1 f(\"a\");\n2   g(x < 1);",
             "```java\nf(\"a\");\n  g(x < 1);\n```\n",
             " 9 f(\"a\");\n10   g(x < 1);",
             "1\n2\nf(&quot;a&quot;);\n  g(x &lt; 1);\n复制代码",

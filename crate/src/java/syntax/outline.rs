@@ -70,7 +70,11 @@ impl<'a> Part<'a> {
 impl<'a> Outline<'a> {
     pub(in crate::java) fn of(source: &'a Source) -> Parsed<Outline<'a>> {
         let mut outline = Outline::default();
-        outline.read(&source.supplied, source.first_supplied_line())?;
+        let mut line = source.first_supplied_line();
+        for code in &source.supplied {
+            outline.read(code, line)?;
+            line += code.split('\n').count() as u32;
+        }
         let supplied = outline.parts.len();
         outline.read(&source.setup, source.last_line() + 1)?;
         outline.read(&source.text, 1)?;

@@ -29,6 +29,10 @@ pub(crate) struct Activity {
     /// Sorted by call.
     pending: VecDeque<(CallId, Pending)>,
     done: Tallies,
+    failed_sends: Tallies,
+    /// Those that it has begun, and neither committed nor aborted.
+    open_transactions: usize,
+    has_exited: bool,
     /// The sends that had no result when it exited.
     unsent: Tallies,
 }
@@ -52,6 +56,7 @@ pub(super) enum Pending {
     Prepare {
         topic: String,
     },
+    BeginTransaction,
     /// With the topic that it is about.
     Other {
         method: &'static str,
@@ -67,6 +72,7 @@ impl Pending {
             Command::Send(record) => Pending::Send { topic: record.topic.clone(), value: record.value.clone() },
             Command::Extended(ExtendedCommand::PrepareSend { topic, .. }) => Pending::Prepare { topic: topic.clone() },
             Command::Extended(ExtendedCommand::WithTimeout { command, .. }) => Pending::of(command)?,
+            Command::Transaction(TransactionCommand::Begin) => Pending::BeginTransaction,
             Command::Transaction(TransactionCommand::Init) => other("initTransactions", None),
             Command::Transaction(TransactionCommand::Commit) => other("commitTransaction", None),
             Command::Transaction(TransactionCommand::Abort) => other("abortTransaction", None),
@@ -115,19 +121,25 @@ impl Activity {
             }
             (Pending::Prepare { .. }, None) => {}
             (Pending::Send { topic, .. } | Pending::Prepare { topic }, _) => {
-                self.done.add(Outcome::SendFailed, &topic, &exception)
+                self.failed_sends.add(Outcome::SendFailed, &topic, &exception)
             }
-            (Pending::Other { method, topic }, None) => self.done.add(Outcome::Succeeded, method, &|| topic.clone()),
+            (Pending::BeginTransaction, _) => self.open_transactions += usize::from(failure.is_none()),
+            (Pending::Other { method, topic }, None) => {
+                let has_ended = matches!(method, "commitTransaction" | "abortTransaction");
+                self.open_transactions = self.open_transactions.saturating_sub(has_ended.into());
+                self.done.add(Outcome::Succeeded, method, &|| topic.clone())
+            }
             (Pending::Other { method, .. }, _) => self.done.add(Outcome::Failed, method, &exception),
         }
     }
 
     pub(super) fn exited(&mut self) {
+        self.has_exited = true;
         for (_, pending) in std::mem::take(&mut self.pending) {
             match pending {
                 Pending::Send { topic, value } => self.unsent.add_record(Outcome::Unsent, &topic, &value),
                 Pending::Other { method, topic } => self.done.add(Outcome::Abandoned, method, &|| topic.clone()),
-                Pending::Prepare { .. } => {}
+                Pending::Prepare { .. } | Pending::BeginTransaction => {}
             }
         }
     }
@@ -137,7 +149,7 @@ impl Activity {
         let mut lines = self.done.sentences();
         if !self.consumers.is_empty() && !self.has_received {
             lines.push(if self.has_polled { message!("activity-empty-polls") } else { message!("activity-no-poll") });
-        } else if lines.is_empty() && self.unsent.0.is_empty() {
+        } else if lines.is_empty() && self.unsent.0.is_empty() && self.failed_sends.0.is_empty() {
             lines.push(message!("activity-none"));
         }
         lines
@@ -147,6 +159,8 @@ impl Activity {
     pub fn notices(&self) -> Vec<Message> {
         let mut lines = self.unsent.sentences();
         lines.extend((!lines.is_empty()).then(|| message!("activity-unsent-advice")));
+        lines.extend(self.failed_sends.sentences());
+        lines.extend((self.has_exited && self.open_transactions > 0).then(|| message!("activity-open-transaction")));
         lines.extend(self.has_ignored_security.then(|| message!("activity-security-ignored")));
         lines.extend((self.may_print_times && self.sent > 0).then(|| message!("activity-times-modelled")));
         lines

@@ -16,7 +16,7 @@
 //! | `configure/TARGET/KEY=VALUE` | `client/NAME`, `topic/NAME`, `node/ID` or `brokers` |
 //! | `console/TERMINAL/LINE`, `signal/TERMINAL/SIGNAL` | |
 //! | `run-java/NAME/FILE_NAME/TEXT/SETUP…` | the last three for each file |
-//! | `run-listing/NAME/SUPPLIED/COUNT/ARGUMENT…/FILE_NAME/TEXT/SETUP…` | the same, with what the first file was supplied, and so many arguments |
+//! | `run-listing/NAME/COUNT/SUPPLIED…/COUNT/ARGUMENT…/FILE_NAME/TEXT/SETUP…` | the same, with the first file's supplied declarations and arguments |
 //! | `add-instance/NAME/OF` | |
 //! | `java/NAME/FAULT` | |
 //!
@@ -84,8 +84,11 @@ pub(super) fn write(control: &Control) -> String {
         Control::RunJava { name, files } => {
             match files.first().filter(|own| !own.supplied.is_empty() || !own.arguments.is_empty()) {
                 Some(own) => {
-                    add(&[&"run-listing", name, &own.supplied, &own.arguments.len()], none);
-                    own.arguments.iter().for_each(|argument| add(&[argument], none));
+                    add(&[&"run-listing", name], none);
+                    for list in [&own.supplied, &own.arguments] {
+                        add(&[&list.len()], none);
+                        list.iter().for_each(|item| add(&[item], none));
+                    }
                 }
                 None => add(&[&"run-java", name], none),
             }
@@ -161,11 +164,12 @@ pub(super) fn parse(text: &str) -> Option<Control> {
             Control::Signal { terminal: terminal.parse().ok()?, signal: Signal::named(signal)? }
         }
         ["run-java", name, ref parts @ ..] => Control::RunJava { name: name.into(), files: sources(parts)? },
-        ["run-listing", name, supplied, count, ref parts @ ..] => {
-            let (arguments, parts) = parts.split_at_checked(count.parse().ok()?)?;
+        ["run-listing", name, ref parts @ ..] => {
+            let (supplied, parts) = counted(parts)?;
+            let (arguments, parts) = counted(parts)?;
             let mut files = sources(parts)?;
             let own = files.first_mut()?;
-            (own.supplied, own.arguments) = (supplied.into(), arguments.iter().map(|it| it.to_string()).collect());
+            (own.supplied, own.arguments) = (supplied, arguments);
             Control::RunJava { name: name.into(), files }
         }
         _ => return None,
@@ -175,4 +179,11 @@ pub(super) fn parse(text: &str) -> Option<Control> {
 fn sources(parts: &[&str]) -> Option<Vec<Source>> {
     let (files, []) = parts.as_chunks() else { return None };
     Some(files.iter().map(|&[name, text, setup]| Source::new(name.into(), text, setup)).collect())
+}
+
+/// A list that begins with its length, and the parts after it.
+fn counted<'a>(parts: &'a [&'a str]) -> Option<(Vec<String>, &'a [&'a str])> {
+    let (count, parts) = parts.split_first()?;
+    let (items, rest) = parts.split_at_checked(count.parse().ok()?)?;
+    Some((items.iter().map(|item| item.to_string()).collect(), rest))
 }

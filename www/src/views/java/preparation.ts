@@ -73,7 +73,7 @@ export function preparationView(
   const startDemo = async (index: number): Promise<void> => {
     const current = await compile();
     const [[own, ...others], demo] = [current?.sources ?? [], current?.demos[index]];
-    if (own && demo) await start([{ ...own, supplied: (own.supplied ?? "") + demo.code }, ...others]);
+    if (own && demo) await start([{ ...own, supplied: [...(own.supplied ?? []), demo.code] }, ...others]);
   };
   return html`<div class="preparation">
     ${check.demos.map(({ label }, index) => button(withInlineCode(label[language]), () => startDemo(index)))}
@@ -113,8 +113,11 @@ export const preparationStyles = css`
   }
   .preparation :is(th, td) {
     min-width: 5em;
-    padding: 2px 14px 2px 0;
+    padding: 3px 8px;
     border-bottom: 1px solid var(--_line);
+    background: var(--_panel);
+    color: var(--_ink);
+    font-size: 12px;
     text-align: start;
   }
 `;

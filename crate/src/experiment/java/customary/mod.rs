@@ -9,8 +9,10 @@ pub(super) use self::clients::{client_kind, serializer_of};
 
 use super::Config;
 use crate::experiment::ClientKind;
-use crate::java::{CompileError, Context, Inserted, Listings, Outline, Reference, Usage, test_statements};
-use crate::message::{Message, message};
+use crate::java::{
+    CompileError, Context, Inserted, Listings, Outline, Reference, Usage, test_refusal, test_statements,
+};
+use crate::message::Message;
 use crate::script::program::string_literal;
 
 pub(super) const NAMES: [&str; 10] =
@@ -73,10 +75,12 @@ struct Needs {
 
 impl Needs {
     /// Before it has been checked.
-    fn assumed(outline: &Outline<'_>) -> Needs {
+    fn assumed(outline: &Outline<'_>, all: &[Outline<'_>]) -> Needs {
+        // It then gets its missing imports too, without which a check might not reach the name.
+        let has_effect = EFFECTS.iter().any(|name| outline.needs(name) && !all.iter().any(|it| it.declares(name)));
         let may_need = |name: &&str| outline.has(&[name]) && outline.top_level().all(|item| item.name != *name);
         Needs {
-            is_fragment: outline.is_fragment(),
+            is_fragment: outline.is_fragment() || has_effect,
             names: NAMES.into_iter().filter(may_need).collect(),
             has_timed_get: false,
         }
@@ -103,8 +107,7 @@ impl Needs {
 
 /// For completion, which only needs the types of the names.
 pub(super) fn plain_context(outline: &Outline<'_>) -> Context {
-    let needs = Needs::assumed(outline);
-    Needs { is_fragment: needs.is_fragment || outline.needs("db"), ..needs }.plain_context(outline)
+    Needs::assumed(outline, &[]).plain_context(outline)
 }
 
 /// The result of checking listings.
@@ -112,8 +115,8 @@ pub(super) struct Analysis {
     pub usage: Usage,
     pub errors: Vec<CompileError>,
     needs: Vec<Needs>,
-    /// The statements that run the first listing's tests, if it has no others to run.
-    tests: Option<String>,
+    /// The statements that run the first listing's tests, after its own.
+    pub tests: Option<String>,
 }
 
 /// The contexts in which listings run.
@@ -131,17 +134,13 @@ pub(super) struct Customs {
 impl Analysis {
     /// Usually one check is enough. Each further one follows a change that cannot be undone, so they end.
     pub fn of(listings: &Listings<'_>) -> Analysis {
-        let mut needs = Vec::from_iter(listings.outlines.iter().map(Needs::assumed));
+        let mut needs = Vec::from_iter(listings.outlines.iter().map(|it| Needs::assumed(it, &listings.outlines)));
         loop {
             let contexts = needs.iter().zip(&listings.outlines).map(|(needs, outline)| needs.plain_context(outline));
             let (usage, mut errors) = listings.check(&Vec::from_iter(contexts));
-            let first = listings.outlines.first();
-            let has_own_start =
-                first.is_none_or(|it| it.has_statements() || it.has_bare_main() || it.main_class().is_some());
-            let tests = test_statements(&usage.classes).filter(|_| !has_own_start);
-            if tests.is_some() && first.is_some_and(|it| it.has(&["@", "Test", "("]) || it.has(&[".", "Test", "("])) {
-                errors.extend(CompileError::at_start(message!("fragment-test-arguments")));
-            }
+            let tests = test_statements(&usage.classes);
+            let refusal = listings.outlines.first().filter(|_| tests.is_some()).and_then(test_refusal);
+            errors.extend(refusal.into_iter().flat_map(CompileError::at_start));
             let analysis = Analysis { usage, errors, needs, tests };
             needs = listings.outlines.iter().enumerate().map(|(source, it)| analysis.revised(source, it)).collect();
             if needs == analysis.needs {

@@ -15,29 +15,26 @@ pub(super) fn declaration(listings: &[Outline<'_>], nearest: usize, name: &Unres
     let (index, position) = all.find_map(|(index, it)| Some((index, it.items.iter().rposition(declares)?)))?;
     let (item, later) = listings[index].items[position..].split_first()?;
     let origin = Origin::Earlier { index, is_variable: !name.is_method };
-    let candidate = |code, is_certain| Some(Candidate { code, origin, is_certain });
+    let candidate = |code| Some(Candidate { code, origin, is_certain: true });
     let of = match item.kind {
-        ItemKind::Method => return candidate(format!("static {}", item.code), true),
+        ItemKind::Method => return candidate(format!("static {}", item.code)),
         ItemKind::Variable { of, .. } if name.role == Role::Assigned => {
-            return candidate(format!("static {of} {};", item.name), true);
+            return candidate(format!("static {of} {};", item.name));
         }
         ItemKind::Variable { of, has_value: true } => of,
         _ => return None,
     };
     // A text goes on configuring it in the listings that follow.
     let between = listings[nearest..index].iter().rev().flat_map(|listing| &listing.items).map(|it| (it, 1));
-    let (mut statements, mut is_whole) = (String::new(), true);
+    let mut statements = String::new();
     for (other, depth) in later.iter().map(|it| (it, item.depth)).chain(between).filter(|(it, _)| it.name == item.name)
     {
-        match other.kind {
-            ItemKind::Call { method } if SETTERS.iter().any(|setter| method.starts_with(setter)) => {
-                match other.depth == depth {
-                    true => statements += &format!("\n    {};", other.code),
-                    false => is_whole = false,
-                }
-            }
-            ItemKind::Assignment => return None,
-            _ => {}
+        let is_setter =
+            matches!(other.kind, ItemKind::Call { method } if SETTERS.iter().any(|it| method.starts_with(it)));
+        if is_setter || other.kind == ItemKind::Assignment {
+            // Without a change in a branch or loop, the copy would have another value.
+            (other.depth == depth).then_some(())?;
+            statements += &format!("\n    {};", other.code);
         }
     }
     // Only a field is in scope in methods and classes, but it needs a type.
@@ -46,5 +43,5 @@ pub(super) fn declaration(listings: &[Outline<'_>], nearest: usize, name: &Unres
         (_, true) => format!("static {of} {};", item.code),
         (_, false) => format!("static {of} {};\nstatic {{{statements}\n}}", item.code),
     };
-    candidate(code, is_whole)
+    candidate(code)
 }

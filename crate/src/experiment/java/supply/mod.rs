@@ -21,7 +21,14 @@ use crate::spelling::is_typo;
 const TOKENS_MAX: usize = 120_000;
 const LIBRARY_TOKENS: usize = 2_000;
 /// Called without a receiver, these are mistakes and no handlers.
-const CLIENT_METHODS: [&str; 6] = ["commitSync", "commitAsync", "subscribe", "poll", "seek", "sleep"];
+const KNOWN_CALLS: [&str; 6] = [
+    "consumer.commitSync",
+    "consumer.commitAsync",
+    "consumer.subscribe",
+    "consumer.poll",
+    "consumer.seek",
+    "Thread.sleep",
+];
 
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -93,6 +100,11 @@ pub(super) fn supply(library: &Library, own: &Source, others: &[Source], earlier
     Some(supplier.finish(analysis?))
 }
 
+/// With dots in place of the others.
+pub(crate) fn first_line(code: &str) -> String {
+    code.split_once('\n').map_or_else(|| code.to_owned(), |(first, _)| format!("{first} …"))
+}
+
 /// The first error that no declaration or correction would remove, and that `before` did not have.
 fn new_error<'a>(analysis: &'a Analysis, before: &[CompileError]) -> Option<&'a CompileError> {
     analysis.errors.iter().find(|it| it.unresolved.is_none() && it.correction.is_none() && !before.contains(it))
@@ -100,7 +112,7 @@ fn new_error<'a>(analysis: &'a Analysis, before: &[CompileError]) -> Option<&'a 
 
 impl Supplier<'_> {
     fn sources(&self) -> Vec<Source> {
-        let supplied = self.declarations.iter().flat_map(|it| [&*it.candidate.code, "\n"]).collect();
+        let supplied = self.declarations.iter().map(|it| it.candidate.code.clone()).collect();
         with_dependencies(&Source { supplied, ..self.own.clone() }, self.others)
     }
 
@@ -154,7 +166,7 @@ impl Supplier<'_> {
     /// The customary `handle` takes only a record.
     fn widen_handle(&mut self, analysis: &Analysis) -> Option<Analysis> {
         let is_customary = self.outline.needs("handle") && self.declarations.iter().all(|it| it.name != "handle");
-        let error = new_error(analysis, &[]).filter(|_| is_customary)?;
+        let error = new_error(analysis, &[]).filter(|_| is_customary && !self.samples.has_tests)?;
         self.add("handle", format!("static {}", samples::handler("handle", "")), Origin::Usual);
         let next = self.check().filter(|next| !next.errors.contains(error));
         self.declarations.truncate(self.declarations.len() - usize::from(next.is_none()));
@@ -257,12 +269,15 @@ impl Supplier<'_> {
         let own = own.filter(|it| name.name.strip_suffix('s') != Some(it) || !self.samples.is_filled(&name.name));
         // `prop` or `LOG` is a name of its own, unless the listing has both.
         let counts = |known: &&str| self.outline.needs(known) || !self.samples.knows(&name.name);
-        let customary = NAMES.into_iter().filter(|known| (*known == "handle") == name.is_method).filter(counts);
-        own.or_else(|| {
-            customary
-                .chain(CLIENT_METHODS.into_iter().filter(|_| name.is_method))
-                .find(|known| is_typo(&name.name, known))
-        })
+        let mut customary = NAMES.into_iter().filter(|known| (*known == "handle") == name.is_method).filter(counts);
+        let call = |is_meant: fn(&str, &str) -> bool| {
+            KNOWN_CALLS.into_iter().find(|call| {
+                call.split_once('.').is_some_and(|(_, method)| name.is_method && is_meant(&name.name, method))
+            })
+        };
+        own.or_else(|| customary.find(|known| is_typo(&name.name, known)))
+            .or_else(|| call(str::eq))
+            .or_else(|| call(is_typo))
     }
 
     fn candidates(&self, error: &CompileError, name: &Unresolved, nearest: usize, is_own: bool) -> Vec<Candidate> {
@@ -272,16 +287,12 @@ impl Supplier<'_> {
         // A text may show a method after its use, as it may a class.
         let listings = if name.is_method { &self.outlines[..] } else { &self.outlines[..self.earlier] };
         let found = [nearest, 0].into_iter().find_map(|nearest| earlier::declaration(listings, nearest, name));
-        let mut candidates = Vec::new();
-        if self.meant(name).is_none() && !(name.is_method && CLIENT_METHODS.contains(&&*name.name)) {
-            candidates = self.samples.suiting(name);
+        let mut candidates = Vec::from_iter(found);
+        if self.meant(name).is_some() {
+            return candidates;
         }
-        if let Some(found) = found {
-            candidates.insert(if found.is_certain { 0 } else { candidates.len() }, found);
-        }
-        candidates.extend(
-            (is_own && name.role != Role::Class && self.meant(name).is_none()).then(|| samples::placeholder(name)),
-        );
+        candidates.extend(self.samples.suiting(name));
+        candidates.extend((is_own && name.role != Role::Class).then(|| self.samples.placeholder(name)));
         candidates
     }
 
@@ -337,7 +348,7 @@ impl Supplier<'_> {
                 None if error.source > 0 => message!("fragment-declare-there", missing),
                 None => {
                     let code = code.unwrap_or_else(|| self.samples.offer(&name));
-                    let advice = message!("fragment-declare", missing, code);
+                    let advice = message!("fragment-declare", missing, code = first_line(&code));
                     offered.push((name.name.clone(), code));
                     last = Some(errors.len());
                     advice

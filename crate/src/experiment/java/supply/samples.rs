@@ -26,6 +26,13 @@ struct Row {
     value: &'static str,
 }
 
+impl Row {
+    /// It names a topic, a group or an address, and is no data.
+    fn is_label(&self) -> bool {
+        self.of == "String" && !self.value.contains("$N")
+    }
+}
+
 fn rows() -> impl Iterator<Item = Row> {
     ROWS.lines().filter(|line| !line.starts_with('#')).map(|line| {
         let mut cells = line.split('|').map(str::trim);
@@ -76,28 +83,11 @@ fn declaration(name: &Unresolved, of: &str, value: &str) -> String {
     }
 }
 
-/// One for the reader to edit.
-pub(super) fn placeholder(name: &Unresolved) -> Candidate {
-    // `println` takes almost any type.
-    let is_free = |of: &String| of == "String" || of == "Object" || of.len() == 1;
-    let of = name.wanted.first().filter(|_| !name.wanted.iter().any(is_free)).map_or("String", String::as_str);
-    let code = match (&name.role, of) {
-        (Role::Statement, _) => format!("static void {}(Object... values) {{}}", name.name),
-        (Role::Receiver { method, .. }, _) if !has("equals getBytes length", method) => {
-            declaration(name, "Object", "null")
-        }
-        (_, "String") => declaration(name, of, &string_literal(&name.name)),
-        (_, "boolean" | "Boolean") => declaration(name, "boolean", "true"),
-        (_, "int" | "Integer") => declaration(name, "int", "1"),
-        (_, "long" | "Long" | "short" | "double") => declaration(name, &of.to_ascii_lowercase(), "1"),
-        _ => declaration(name, of, if begins("Iterable Collection List", of) { "List.of()" } else { "null" }),
-    };
-    Candidate { code, origin: Origin::Placeholder, is_certain: false }
-}
-
 pub(super) struct Samples<'a> {
     outline: &'a Outline<'a>,
     keys: ClientKeys,
+    /// A handler or sample data could make them pass.
+    pub has_tests: bool,
     /// The type arguments of its records.
     produced: String,
     consumed: String,
@@ -117,6 +107,7 @@ impl<'a> Samples<'a> {
         Samples {
             outline,
             keys: ClientKeys::new(),
+            has_tests: outline.has(&["@", "Test"]) || outline.has(&[".", "Test"]),
             produced: arguments("ProducerRecord"),
             consumed: arguments("ConsumerRecord"),
         }
@@ -140,8 +131,29 @@ impl<'a> Samples<'a> {
             Some((row, _)) if name.role != Role::Statement => {
                 self.filled(&declaration(name, row.of, row.value), &name.name)
             }
-            _ => placeholder(name).code,
+            _ => self.placeholder(name).code,
         }
+    }
+
+    /// One for the reader to edit.
+    pub fn placeholder(&self, name: &Unresolved) -> Candidate {
+        // `println` takes almost any type.
+        let is_free = |of: &String| of == "String" || of == "Object" || of.len() == 1;
+        let of = name.wanted.first().filter(|_| !name.wanted.iter().any(is_free)).map_or("String", String::as_str);
+        let code = match (&name.role, of) {
+            (Role::Statement, _) => format!("static void {}(Object... values) {{}}", name.name),
+            (Role::Receiver { method, .. }, _) if !name.is_method && !has("equals getBytes length", method) => self
+                .object(&name.name, &|method| match begins("is has contains", method) {
+                    true => format!("boolean {method}(Object... values) {{ return true; }}"),
+                    false => format!("String {method}(Object... values) {{ return \"{method}\"; }}"),
+                }),
+            (_, "String") => declaration(name, of, &string_literal(&name.name)),
+            (_, "boolean" | "Boolean") => declaration(name, "boolean", "true"),
+            (_, "int" | "Integer") => declaration(name, "int", "1"),
+            (_, "long" | "Long" | "short" | "double") => declaration(name, &of.to_ascii_lowercase(), "1"),
+            _ => declaration(name, of, if begins("Iterable Collection List", of) { "List.of()" } else { "null" }),
+        };
+        Candidate { code, origin: Origin::Placeholder, is_certain: false }
     }
 
     /// The likeliest first.
@@ -151,7 +163,7 @@ impl<'a> Samples<'a> {
             return all;
         }
         let name = &*unresolved.name;
-        for (Row { kind, of, value, .. }, is_certain) in self.matching_rows(unresolved) {
+        for (row @ Row { kind, of, value, .. }, is_certain) in self.matching_rows(unresolved) {
             let (code, origin) = match kind {
                 _ if unresolved.role == Role::Assigned => (format!("static {of} $N;"), Origin::Usual),
                 "client" if !unresolved.is_method => (format!("static {of} $N;"), Origin::Usual),
@@ -162,7 +174,7 @@ impl<'a> Samples<'a> {
                 // What a method would compute or look up is not ours to invent.
                 _ if unresolved.is_method && !of.starts_with("ProducerRecord") => continue,
                 "empty" if self.is_filled(name) => (declaration(unresolved, of, value), Origin::Usual),
-                "invented" if self.is_filled(name) => continue,
+                "invented" if self.is_filled(name) || (self.has_tests && !row.is_label()) => continue,
                 "invented" | "empty" => (declaration(unresolved, of, value), Origin::Invented),
                 _ => continue,
             };
@@ -216,7 +228,7 @@ impl<'a> Samples<'a> {
             _ if *is_method && (name.starts_with("assert") || has("fail verify", name)) => {
                 (format!("import static org.junit.jupiter.api.Assertions.{name};"), Origin::Usual)
             }
-            Role::Statement => (format!("static {}", handler(name, "")), Origin::Usual),
+            Role::Statement if !self.has_tests => (format!("static {}", handler(name, "")), Origin::Usual),
             _ if is_flag => {
                 (running_flag(name, self.outline.has(&[name, "."]), is_named("running", name)), Origin::Usual)
             }
@@ -233,8 +245,8 @@ impl<'a> Samples<'a> {
                 ),
                 (None, of) => (declaration(unresolved, of?, &format!("new {}()", of?)), Origin::Usual),
             },
-            Role::Receiver { .. } if is_named(SERVICES, name) && name != "executorService" => {
-                (self.service(name), Origin::Usual)
+            Role::Receiver { .. } if is_named(SERVICES, name) && name != "executorService" && !self.has_tests => {
+                (self.object(name, &|method| handler(method, &format!("{name}."))), Origin::Usual)
             }
             Role::Receiver { method, arguments }
                 if setting.is_none() && self.is_filled(name) && !is_named("props properties", name) =>
@@ -263,8 +275,7 @@ impl<'a> Samples<'a> {
         for index in (0..tokens.len()).filter(|index| tokens[*index] == class) {
             let [_, ".", name, ..] = tokens[index..] else { return None };
             if name != "class" || !tokens[..index].ends_with(&["getLogger", "("]) {
-                let row =
-                    rows().find(|row| row.of == "String" && !row.value.contains("$N") && is_named(row.words, name))?;
+                let row = rows().find(|row| row.is_label() && is_named(row.words, name))?;
                 let field = self.filled(&format!("\n    static final String $N = {};", row.value), name);
                 fields.extend((!fields.contains(&field)).then_some(field));
             }
@@ -272,14 +283,14 @@ impl<'a> Samples<'a> {
         Some(format!("static class {class} {{{}\n}}", fields.concat()))
     }
 
-    /// An object with a handler for each method that the listing calls on it.
-    fn service(&self, name: &str) -> String {
+    /// An object with each method that the listing calls on it.
+    fn object(&self, name: &str, method: &dyn Fn(&str) -> String) -> String {
         let calls = self.outline.tokens.windows(3).filter(|it| it[0] == name && matches!(it[1], "." | "::"));
-        let mut methods = Vec::from_iter(calls.map(|it| format!("\n{}", handler(it[2], &format!("{name}.")))));
+        let mut methods = Vec::from_iter(calls.map(|it| format!("\n{}", method(it[2]))));
         methods.shared_sort();
         methods.dedup();
         let methods = methods.concat().replace('\n', "\n    ");
-        format!("static Printing_{name} {name} = new Printing_{name}();\nstatic class Printing_{name} {{{methods}\n}}")
+        format!("static Sample_{name} {name} = new Sample_{name}();\nstatic class Sample_{name} {{{methods}\n}}")
     }
 
     /// A collection that the listing fills itself begins empty, which is no invention.

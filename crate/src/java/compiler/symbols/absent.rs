@@ -190,8 +190,9 @@ impl<'a> Symbols<'a> {
         rows.retain(|row| row.entries.contains(name) && row.has(name));
         let is_imported =
             |row: &&Row<'_>| row.owner == "java.lang" || imports.iter().any(|one| one.path.join(".") == row.owner);
-        let is_likely =
-            |row: &&Row<'_>| name.matches(char::is_uppercase).count() > 1 || COMMON_PACKAGES.contains(&row.owner);
+        let is_likely = |row: &&Row<'_>| {
+            name.matches(char::is_uppercase).count() > 1 || name == "Nested" || COMMON_PACKAGES.contains(&row.owner)
+        };
         let row = rows.iter().find(is_imported).or_else(|| rows.iter().find(is_likely))?;
         Some(row.refusal(&format!("{}.{name}", row.owner), None))
     }

@@ -109,6 +109,7 @@ impl<'a> Call<'a> {
                     },
                 };
                 let type_arguments = cx.symbols.resolve_all(type_arguments, cx.resolver.place())?;
+                let used = cx.findings.used.len();
                 let arguments = Argument::all(cx, arguments)
                     .map_err(|error| cx.as_argument(error, qualifier.of(), name, arguments))?;
                 let call = Call::of_method(cx, at, qualifier, name, type_arguments, arguments)?;
@@ -116,6 +117,11 @@ impl<'a> Call<'a> {
                     cx.last_reference(at).zip(receiver.as_ref().map(|it| &it.kind))
                 {
                     reference.receiver = Some(variable.to_string());
+                }
+                // What a client returns is the cluster's, whatever the arguments were.
+                let method = cx.symbols.method(call.selected.method);
+                if !method.is_static() && cx.is_beyond_jdk(method.owner) {
+                    cx.findings.used.truncate(used);
                 }
                 Ok(call)
             }

@@ -45,7 +45,7 @@ pub struct Findings {
     pub references: Vec<Reference>,
     /// The indexes of the fields' references that the code has used, directly or through a local variable.
     pub used: Vec<usize>,
-    /// Those in the values of each local variable that is a number, a boolean or a string.
+    /// Those in the values of each local variable.
     pub sources: BTreeMap<VariableId, Vec<usize>>,
     /// The classes of the program that are still to be checked.
     pub unchecked: Vec<ClassId>,
@@ -156,12 +156,15 @@ impl<'c, 'a> Translator<'c, 'a> {
 
     /// The variable has got a value from what the code has used since `mark`.
     fn note_sources(&mut self, local: &Local, mark: usize) {
-        if self.findings.used.len() > mark
-            && (self.symbols.unboxed(&local.of).is_some() || local.of == self.symbols.string())
-        {
+        if self.findings.used.len() > mark {
             self.findings.used.extend(self.findings.sources.remove(&local.variable).unwrap_or_default());
             self.findings.sources.insert(local.variable, self.findings.used_since(mark));
         }
+    }
+
+    /// Whether it is a class of the library that the JDK does not have.
+    fn is_beyond_jdk(&self, class: ClassId) -> bool {
+        self.symbols.is_library_class(class) && !self.symbols.package_of(class).starts_with("java.")
     }
 
     /// The reference of the call that has just been resolved.

@@ -5,7 +5,7 @@
 use super::Translator;
 use super::calls::Argument;
 use super::overloads::constant;
-use crate::java::compiler::symbols::Type;
+use crate::java::compiler::symbols::{INT, Type};
 use crate::java::compiler::typing::{ArgumentType, Candidates, Phase};
 use crate::java::compiler::{Error, Role, Unresolved};
 use crate::java::syntax::tree::{Expression, ExpressionKind as Kind, Variable};
@@ -24,10 +24,12 @@ impl<'a> Translator<'_, 'a> {
         error
     }
 
-    /// It should have the type of the other operand.
+    /// It should have the type of the other operand. If that has an error too, both are probably numbers.
     pub(super) fn as_peer(&mut self, mut error: Error, name: &Expression, other: &'a Expression, role: Role) -> Error {
-        let other = about(&mut error, name).and_then(|_| self.value(other, None).ok());
-        self.demand(error, name, role, other.as_ref().map(|other| &other.of).filter(|of| **of != Type::Null))
+        let fallback = (role != Role::Assigned).then_some(INT);
+        let other =
+            about(&mut error, name).and_then(|_| self.value(other, None).ok()).map(|other| other.of).or(fallback);
+        self.demand(error, name, role, other.as_ref().filter(|of| **of != Type::Null))
     }
 
     pub(super) fn as_iterable(&self, error: Error, name: &Expression, variable: &Variable) -> Error {
@@ -79,9 +81,7 @@ impl<'a> Translator<'_, 'a> {
             {
                 unresolved.wanted.push(self.symbols.text(selected.parameter(index)));
                 // Elsewhere, a parameter that is called `value` says nothing.
-                if self.symbols.is_library_class(method.owner)
-                    && !self.symbols.package_of(method.owner).starts_with("java.")
-                {
+                if self.is_beyond_jdk(method.owner) {
                     names.extend(method.declaration.parameters.get(index).map(|it| it.name.to_string()));
                 }
             }

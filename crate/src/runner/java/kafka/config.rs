@@ -1,7 +1,7 @@
 //! The clients' config keys as Kafka's ConfigDef has them. A Java program passes objects, so their types matter.
 
+use crate::client::ConfigError;
 use crate::client::config::KnownKey;
-use crate::client::{AdminConfig, ConfigError, ConsumerSettings, ProducerSettings, ShareConsumerSettings};
 use crate::experiment::ClientKind;
 use crate::java::Data;
 use crate::message::{Argument, Message};
@@ -45,14 +45,7 @@ pub(super) fn known_keys(kind: ClientKind) -> Data {
 
 /// What the client's constructor throws. Fails for a value that Kafka accepts and our clients do not support.
 pub(super) fn validate(kind: ClientKind, pairs: Vec<(String, String)>) -> Result<Option<Exception>, Message> {
-    let keys = pairs.into_iter().collect();
-    let error = match kind {
-        ClientKind::Producer => ProducerSettings::parse(&keys).err(),
-        ClientKind::Consumer => ConsumerSettings::parse(&keys).err(),
-        ClientKind::ShareConsumer => ShareConsumerSettings::parse(&keys).err(),
-        ClientKind::Admin | ClientKind::Raw => AdminConfig::parse(&keys).err(),
-    };
-    match error {
+    match kind.config_error(&pairs.into_iter().collect()) {
         None => Ok(None),
         Some(ConfigError::Thrown(exception)) => Ok(Some(exception)),
         Some(error) => Err(error.to_message()),
