@@ -75,8 +75,8 @@ fn with_ascii(mut rest: &str) -> String {
             let end = rest[2..].find(close).map_or(rest.len(), |at| 2 + at + close.len());
             fixed.push_str(&rest[..end]);
             rest = &rest[end..];
-        } else if let Some((quote, content, after)) = literal(rest) {
-            fixed.extend([quote, content, quote]);
+        } else if let Some((parts, after)) = literal(rest) {
+            fixed.extend(parts);
             rest = after;
         } else if let Some((entity, meaning)) = ENTITIES.into_iter().find(|(entity, _)| rest.starts_with(entity)) {
             fixed.push_str(meaning);
@@ -91,13 +91,16 @@ fn with_ascii(mut rest: &str) -> String {
     fixed
 }
 
-/// Java's quote for the literal with which the text begins, its content, and the text after it.
-fn literal(text: &str) -> Option<(&str, &str, &str)> {
+/// The literal with which the text begins in Java's quotes, and the text after it. An unclosed one ends with its line.
+fn literal(text: &str) -> Option<([&str; 3], &str)> {
     let (open, closers) = QUOTES.into_iter().find(|(open, _)| text.starts_with(open))?;
-    let rest = &text[open.len()..];
-    let within = if open == "\"\"\"" { rest } else { rest.split('\n').next()? };
-    let (end, close) = closers.iter().filter_map(|close| Some((closing(within, close)?, close.len()))).min()?;
-    Some((if open.starts_with(['"', '\'']) { open } else { "\"" }, &rest[..end], &rest[end + close..]))
+    let (rest, quote) = (&text[open.len()..], if open.starts_with(['"', '\'']) { open } else { "\"" });
+    let ends = if open == "\"\"\"" { closers.to_vec() } else { [closers, &["\n"]].concat() };
+    let (content, rest) = rest.split_at(closing(rest, &ends).unwrap_or(rest.len()));
+    Some(match closers.iter().find_map(|close| rest.strip_prefix(close)) {
+        Some(after) => ([quote, content, quote], after),
+        None => ([quote, content, ""], rest),
+    })
 }
 
 #[cfg(test)]

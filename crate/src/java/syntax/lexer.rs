@@ -190,18 +190,18 @@ fn integer(text: &str, is_negated: bool) -> Option<Constant> {
     })
 }
 
-/// Where `delimiter` first stands in `text` without a backslash before it.
-pub fn closing(text: &str, delimiter: &str) -> Option<usize> {
+/// Where a delimiter first stands in `text` without a backslash before it.
+pub fn closing(text: &str, delimiters: &[&str]) -> Option<usize> {
     let mut is_escaped = false;
     text.char_indices().map(|(at, _)| at).find(|at| {
-        let is_end = !is_escaped && text[*at..].starts_with(delimiter);
+        let is_end = !is_escaped && delimiters.iter().any(|it| text[*at..].starts_with(it));
         is_escaped = !is_escaped && text[*at..].starts_with('\\');
         is_end
     })
 }
 
 fn quoted(rest: &str, quote: char) -> Result<(usize, Constant), Message> {
-    let end = closing(&rest[1..], &rest[..1]).filter(|end| !rest[..=*end].contains(['\n', '\r']));
+    let end = closing(&rest[1..], &[&rest[..1]]).filter(|end| !rest[..=*end].contains(['\n', '\r']));
     let end = end.ok_or_else(|| message!("java-unclosed", what = quote))?;
     let constant = match (quote, unescape(&rest[1..=end])?) {
         ('"', units) => Constant::Text(units),
@@ -213,7 +213,7 @@ fn quoted(rest: &str, quote: char) -> Result<(usize, Constant), Message> {
 
 fn text_block(rest: &str) -> Result<(usize, Constant), Message> {
     let unclosed = || message!("java-unclosed", what = "\"\"\"");
-    let end = closing(&rest[3..], "\"\"\"").ok_or_else(unclosed)?;
+    let end = closing(&rest[3..], &["\"\"\""]).ok_or_else(unclosed)?;
     let (_, content) =
         rest[3..3 + end].split_once('\n').filter(|(first, _)| first.trim().is_empty()).ok_or_else(unclosed)?;
     let lines: Vec<&str> = content.split('\n').collect();

@@ -128,10 +128,15 @@ impl<'a> Outline<'a> {
 
     /// The index of the part that has a position.
     pub fn part_at(&self, at: Position) -> usize {
-        (0..self.parts.len())
-            .filter(|index| self.parts[*index].at <= at)
-            .max_by_key(|index| self.parts[*index].at)
-            .unwrap_or(0)
+        // The supplied parts, those of the set-up and the listing's are each in order, and each kind has lower lines.
+        let mut start = 0;
+        while let rest @ [first, ..] = &self.parts[start..] {
+            if first.at <= at {
+                return start + rest.partition_point(|part| first.at <= part.at && part.at <= at) - 1;
+            }
+            start += rest.partition_point(|part| first.at <= part.at);
+        }
+        0
     }
 
     /// The variables and methods that stand directly in it.

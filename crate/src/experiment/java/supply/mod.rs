@@ -84,6 +84,8 @@ struct Supplier<'a> {
     samples: Samples<'a>,
     /// Each after those that it uses.
     declarations: Vec<Declaration>,
+    /// That of the first declaration.
+    first_line: u32,
     tokens_left: usize,
 }
 
@@ -93,8 +95,18 @@ pub(super) fn supply(library: &Library, own: &Source, others: &[Source], earlier
     let (outlines, earlier) =
         (others.iter().map(|source| Outline::of_text(&source.text)).collect(), earlier.min(others.len()));
     let (samples, declarations) = (Samples::new(outline), Vec::new());
-    let mut supplier =
-        Supplier { library, own, outline, others, outlines, earlier, samples, declarations, tokens_left: TOKENS_MAX };
+    let mut supplier = Supplier {
+        library,
+        own,
+        outline,
+        others,
+        outlines,
+        earlier,
+        samples,
+        declarations,
+        first_line: own.first_supplied_line(),
+        tokens_left: TOKENS_MAX,
+    };
     // A file with its imports claims to be whole, so a name that it lacks is a mistake.
     let analysis = if outline.lacks_imports() { supplier.declare_all() } else { supplier.check() };
     Some(supplier.finish(analysis?))
@@ -126,7 +138,7 @@ impl Supplier<'_> {
 
     /// The index of the declaration that has a line.
     fn declaration_at(&self, source: usize, line: u32) -> Option<usize> {
-        let mut rest = line.checked_sub(self.own.first_supplied_line()).filter(|_| source == 0)? as usize;
+        let mut rest = line.checked_sub(self.first_line).filter(|_| source == 0)? as usize;
         self.declarations
             .iter()
             .position(|it| rest.checked_sub(it.candidate.code.split('\n').count()).map(|left| rest = left).is_none())
