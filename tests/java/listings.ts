@@ -75,6 +75,7 @@ export const LISTINGS: Record<string, Listing> = {
     "save: [k, tea]\nauditService.note: [0]\nhandle: [tea]",
     "for (var it : records) { save(it.key(), it.value()); auditService.note(it.offset()); handle(it.value()); }",
   ),
+  "a handler prints each record of a batch": reading("process: [fed-0@0, tea]", "process(records);"),
   "a record is known by its methods": reading("tea", print("first.value()")),
   "a collection that it fills begins empty": listing(
     "{a=1}",

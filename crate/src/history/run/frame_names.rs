@@ -90,9 +90,9 @@ fn fetch_subject(frame: &FrameRow, events: &dyn Events) -> Option<String> {
 fn timed_name(story: &Story, id: usize) -> Option<String> {
     let frame = story.frame(id).filter(|frame| frame.write().and_then(WriteId::of).is_some())?;
     let earlier = (0..id).rev().map_while(|id| story.frame(id)).filter(|earlier| earlier.write().is_some());
-    let route = |frame: &FrameRow| (frame.from, frame.to, frame.api_key);
+
     let same =
-        earlier.take_while(|earlier| earlier.sent == frame.sent).filter(|earlier| route(earlier) == route(frame));
+        earlier.take_while(|earlier| earlier.sent == frame.sent).filter(|earlier| route_of(earlier) == route_of(frame));
     let (from, to) = (&story.lanes[frame.from].name, &story.lanes[frame.to].name);
     Some(format!("{from}.{to}.{}.at{}.{}", ApiKey(frame.api_key).name(), frame.sent, same.count() + 1))
 }
@@ -114,7 +114,15 @@ fn moved_write(story: &Story, name: &str, drift_us: i64) -> Option<WriteId> {
         frame.sent.abs_diff(sent) <= drift_us.unsigned_abs() && timed_name(story, *id).is_some_and(has_route)
     });
     let (Some((_, frame)), None) = (near.next(), near.next()) else { return None };
-    WriteId::of(frame.write()?)
+    // In a loop the drift adds up, and may have put this frame in the place of its neighbour.
+    let is_earlier = |other: &&FrameRow| other.sent < frame.sent && route_of(other) == route_of(frame);
+    let earlier = Vec::from_iter(story.numbered_frames().map(|(_, other)| other).filter(is_earlier));
+    let is_distinct = earlier.last().is_none_or(|last| frame.sent - last.sent > drift_us * earlier.len() as i64);
+    WriteId::of(frame.write().filter(|_| is_distinct)?)
+}
+
+fn route_of(frame: &FrameRow) -> impl PartialEq + use<> {
+    (frame.from, frame.to, frame.api_key)
 }
 
 impl Run {

@@ -72,6 +72,8 @@ pub(super) fn handler(name: &str, receiver: &str) -> String {
     format!(
         "void {name}(Object... values) {{\n    \
          if (values.length == 1 && values[0] instanceof ConsumerRecords<?, ?> all) all.forEach(one -> {name}(one));\n    \
+         else if (values.length == 1 && values[0] instanceof ConsumerRecord<?, ?> it) \
+         {name}(it.topic() + \"-\" + it.partition() + \"@\" + it.offset(), it.value());\n    \
          else System.out.println(\"{receiver}{name}: \" + Arrays.deepToString(values));\n}}"
     )
 }
