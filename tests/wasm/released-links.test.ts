@@ -63,6 +63,8 @@ test("a fault finds a Java program's request that has moved, unless it is far aw
   expect(() => open("210000")).toThrow("Produce.at210000");
   const several = 'props.put("batch.size", 0); for (int i : new int[9]) producer.send';
   expect(() => open("202500", several)).toThrow("Produce.at202500");
+  const loop = "for (int i = 40; i > 0; i--, Thread.sleep(7)) producer.send";
+  for (const us of ["280000", "283000", "286000"]) expect(() => open(us, loop)).toThrow(`Produce.at${us}`);
 });
 
 // Otherwise the engine could place only the first action of a version 1 link: see crate/src/session/link/version_1.rs.
