@@ -228,7 +228,14 @@ test("a listing uses hidden set-up and another block's class, and shows its comp
   const listing = `props.put("partitioner.class", "com.shop.Last");
 try (var own = new KafkaProducer<String, String>(props)) { own.send(new ProducerRecord<>("t", order)); }`;
   const setup = `<div data-step-setup hidden>${pre('String order = "tea";')}</div>`;
-  await host.open(chapter(pre(partitioner), pre("@KafkaListener void on(String value) {}"), setup, pre(listing)));
+  await host.open(
+    chapter(
+      pre(partitioner),
+      `<step-command>${pre("@KafkaListener void on(String value) {}")}</step-command>`,
+      setup,
+      pre(listing),
+    ),
+  );
   await button(nth(page, 0), "Run").click();
   await expect(nth(page, 0).getByRole("status")).toContainText("no statements to run");
   await button(nth(page, 1), "Run").click();

@@ -7,7 +7,7 @@ use crate::experiment::ClientKind;
 use crate::experiment::java::Config;
 use crate::experiment::java::settings::{ClientKeys, set_key};
 use crate::java::{Context, Inserted, ItemKind, Outline, PartKind, Reference, ReferenceKind};
-use crate::message::message;
+use crate::message::{Message, message};
 
 /// Of a class with this full name.
 pub fn client_kind(class: &str) -> Option<ClientKind> {
@@ -97,21 +97,27 @@ impl<'a> Fragment<'a> {
             customs.clients.push(client.kind);
             let (variable, first_use) = (self.settings_variable(client.kind), self.first_use(client));
             let opening = variable.zip(first_use).filter(|(variable, index)| self.is_prepared(variable, *index));
-            let mut changes =
-                self.references.iter().filter(|it| set_key(it).is_some() && it.receiver.as_deref() == variable);
-            let is_late = |it: &&&Reference| opening.is_none_or(|(_, index)| self.is_statement_from(it, index));
-            let late = variable.zip(changes.find(is_late));
-            customs.notes.extend(
-                late.map(|(variable, it)| {
-                    message!("fragment-late-setting", client = name, line = it.at.line, variable)
-                }),
-            );
+            customs
+                .notes
+                .extend(variable.and_then(|it| self.late_setting(client, it, opening.map(|(_, index)| index))));
             let removes_keys = opening
                 .is_some_and(|(variable, _)| variable == "props" && self.own_variable(variable).is_none())
                 && self.references.iter().any(|it| it.calls("remove") && it.receiver.as_deref() == variable);
             context.members.push(self.factory(client, &clients, removes_keys));
             self.declare(client, opening, context);
         }
+    }
+
+    /// A note on the first of its keys that is set after the client is created, if the reader sees the client in use.
+    fn late_setting(&self, client: &Client<'_>, variable: &str, opening: Option<usize>) -> Option<Message> {
+        client.uses.iter().find(|it| !self.outline.parts[self.outline.part_at(it.at)].is_setup)?;
+        let keys = client.kind.known_keys();
+        let late = self.references.iter().find(|it| {
+            it.receiver.as_deref() == Some(variable)
+                && set_key(it).is_some_and(|key| keys.iter().any(|known| known.name == key))
+                && opening.is_none_or(|index| self.is_statement_from(it, index))
+        })?;
+        Some(message!("fragment-late-setting", client = client.name, line = late.at.line, variable))
     }
 
     fn clients(&self) -> Vec<Client<'a>> {
