@@ -257,20 +257,20 @@ impl Supplier<'_> {
     /// Also through the methods and classes that it calls.
     fn uses_client(&self, analysis: &Analysis, index: usize) -> bool {
         let all = &analysis.usage.references;
-        all.iter().filter(|it| self.declaration_at(it.source, it.at.line) == Some(index)).any(|it| {
-            match it.declared_at {
+        let has_other_clients = all.iter().any(|it| it.source > 0 && client_kind(&it.owner).is_some());
+        let mut uses = vec![false; self.declarations.len()];
+        // The references are in the order of the text, and a declaration follows those that it uses.
+        for it in all {
+            let Some(user) = self.declaration_at(it.source, it.at.line) else { continue };
+            uses[user] |= match it.declared_at {
                 Some(_) if it.is_to_context() => matches!(&*it.name, "producer" | "consumer"),
-                Some(at) => self
-                    .declaration_at(0, at.line)
-                    .is_some_and(|other| other < index && self.uses_client(analysis, other)),
+                Some(at) => self.declaration_at(0, at.line).is_some_and(|other| uses[other]),
                 // Which of another listing's methods use its clients is not known.
-                None if !it.is_to_library => {
-                    it.kind == ReferenceKind::Call
-                        && all.iter().any(|other| other.source > 0 && client_kind(&other.owner).is_some())
-                }
+                None if !it.is_to_library => it.kind == ReferenceKind::Call && has_other_clients,
                 None => client_kind(&it.owner).is_some(),
-            }
-        })
+            };
+        }
+        uses[index]
     }
 
     /// The known name that it probably means.
