@@ -37,6 +37,17 @@ test("nothing is supplied that would hide a mistake or decide a branch", () => {
     [/`key`: declare/, `switch (key) { default: save(1); }`],
     [/`key`: declare/, `boolean isVip = key.startsWith("v"); if (isVip) save(1);`],
     [/`offset`: declare/, `long next; next = offset; if (next > 0) save(1);`],
+    ...[
+      `void route(String it) { if (it.equals("vip")) save(1); } route(key);`,
+      `void route(String it) { if (it.isEmpty()) save(1); } List.of(key).forEach(this::route);`,
+      `String get() { return key; } if (get().isEmpty()) save(1);`,
+      `class A { String it; A(String it) { this.it = it; } void run() { if (it == null) save(1); } } new A(key).run();`,
+      `var all = new ArrayList<String>(); all.add(key); for (var it : all) if (it.isEmpty()) save(1);`,
+      `void fill(String[] all) { all[0] = key; } var all = new String[1]; fill(all); if (all[0] == null) save(1);`,
+      `save(Stream.of("a").filter(it -> it.equals(key)).count());`,
+      `Function<String, Integer> size = it -> it.isEmpty() ? 0 : 1; size.apply(key);`,
+      `String last = ""; while (last.isEmpty()) last += key;`,
+    ].map((text) => [/`key`: declare/, text]),
     [/class `Audit`/, `props.put("interceptor.classes", Audit.class.getName());`],
     [/expected `}`/, `while (running) {\n  for (int i : new int[1]) {\n    save(i);\n  save(2);\n}`],
     [/`key`: declare/, `var it = new ProducerRecord<>("t", key, "v"); if (it.key().equals("vip")) save(1);`],
@@ -52,6 +63,24 @@ test("nothing is supplied that would hide a mistake or decide a branch", () => {
     [/`topic`: declare/, `import java.util.*; class A { public static void main(String[] a) { List.of(topic); } }`],
   ] as [RegExp, ...string[]][])
     assert.match(errorsOf(...blocks), expected, blocks.join("\n"));
+});
+
+test("a sample is supplied beside a condition that it does not reach", () => {
+  const repeat = `void repeat(String to, int n) { while (n-- > 0) save(to); } repeat(topic, 2);`;
+  const poll = `props.put("group.id", groupId); if (new KafkaConsumer<>(props).poll(timeout).isEmpty()) save(key);`;
+  assert.deepEqual([errorsOf(repeat), errorsOf(poll)], ["", ""]);
+});
+
+test("an edit away from its page keeps the earlier blocks' values, and a sample stays a sample", () => {
+  const [own] = checkLast(`String topic = "tea";`, `save(topic, key);`).sources;
+  assert.equal(printed(checkLast({ ...own, text: `if (topic != null) System.out.println(topic);` }).sources), "tea");
+  assert.equal(checkLast({ ...own, text: `if (key != null) save(1);` }).errors.length, 1);
+});
+
+test("a program takes arguments if main reads its parameter", () => {
+  const takes = (body: string) =>
+    checkLast(`class A { public static void main(String[] a) { ${body} } }`).takesArguments;
+  assert.deepEqual([takes("int n = a.length;"), takes("int args = 1; args++;")], [true, false]);
 });
 
 test("an experiment's program gets only the customary names", () => {

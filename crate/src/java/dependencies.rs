@@ -4,11 +4,30 @@ use super::syntax::{Outline, PartKind};
 use super::{Library, Source};
 use crate::sorting::SharedSort;
 
+pub(crate) struct OtherListings<'a> {
+    pub sources: &'a [Source],
+    outlines: Vec<Outline<'a>>,
+}
+
+impl<'a> OtherListings<'a> {
+    pub fn new(sources: &'a [Source]) -> OtherListings<'a> {
+        OtherListings {
+            sources,
+            outlines: sources.iter().map(|other| Outline::of(other).unwrap_or_default()).collect(),
+        }
+    }
+
+    /// The source, and those whose classes it needs.
+    pub fn with_dependencies(&self, own: &Source) -> Vec<Source> {
+        let needed = needed_sources(own, &self.outlines).into_iter().map(|index| &self.sources[index]);
+        std::iter::once(own).chain(needed).cloned().collect()
+    }
+}
+
 /// The indexes of those `others` that declare a class which `first` needs, directly or through another: by
 /// identifier, or by its name in a string literal. The earliest of several with one class name wins.
-fn needed_sources(first: &Source, others: &[Source]) -> Vec<usize> {
+fn needed_sources(first: &Source, others: &[Outline<'_>]) -> Vec<usize> {
     let Ok(first) = Outline::of(first) else { return Vec::new() };
-    let others: Vec<Outline<'_>> = others.iter().map(|other| Outline::of(other).unwrap_or_default()).collect();
     let (mut needed, mut pending, mut known) = (Vec::new(), vec![&first], Vec::from_iter(first.classes()));
     while let Some(user) = pending.pop() {
         let mut words: Vec<&str> =
@@ -78,9 +97,4 @@ fn expected_package(user: &Outline<'_>, class: &str) -> Option<String> {
         let package = name.strip_suffix(class)?.strip_suffix('.')?;
         package.split('.').all(is_name).then(|| package.to_string())
     })
-}
-
-/// The source, and those of the others whose classes it needs.
-pub(crate) fn with_dependencies(own: &Source, others: &[Source]) -> Vec<Source> {
-    std::iter::once(own).chain(needed_sources(own, others).into_iter().map(|index| &others[index])).cloned().collect()
 }

@@ -25,7 +25,7 @@ pub(crate) use self::bytecode::Bytecode;
 pub(crate) use self::compiler::{Reference, ReferenceKind, Role, Unresolved, Usage};
 pub(crate) use self::completion::Completion;
 pub(crate) use self::correction::Correction;
-pub(crate) use self::dependencies::{is_only_classes, with_dependencies};
+pub(crate) use self::dependencies::{OtherListings, is_only_classes};
 pub(crate) use self::driver::{CompileError, Library, Listings, offer_repair};
 pub(crate) use self::fragment::{Context, Inserted};
 pub(crate) use self::junit::{test_refusal, test_statements};

@@ -80,7 +80,7 @@ impl Compilation {
             kind: KINDS.into_iter().find(creates).unwrap_or(ClientKind::Admin),
             calls_handle: analysis.calls_handle(),
             has_tests: analysis.tests.is_some(),
-            takes_arguments: analysis.can_run() && outline.mentioned.contains(&"args"),
+            takes_arguments: analysis.can_run() && (usage.reads_arguments || customs.names.contains(&"args")),
             settings,
             demos: if analysis.can_run() { Vec::new() } else { demos(outline, usage) },
             customs,

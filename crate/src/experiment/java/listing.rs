@@ -10,7 +10,7 @@ use super::demos::Demo;
 use super::settings::ListedSetting;
 use super::supply::{SuppliedName, supply};
 use crate::experiment::ClientKind;
-use crate::java::{CompileError, Outline, Source, is_only_classes, with_dependencies};
+use crate::java::{CompileError, OtherListings, Outline, Source, is_only_classes};
 use crate::message::{Message, message};
 
 #[derive(Debug, Default, Serialize)]
@@ -44,11 +44,14 @@ impl JavaCheck {
     /// The first source is the program. The next `earlier` ones precede it in a text, the nearest first. Without that
     /// number it gets only the customary names, as an experiment's program does.
     pub(crate) fn in_text(mut all: Vec<Source>, earlier: Option<usize>) -> JavaCheck {
-        all.iter_mut().for_each(|source| source.supplied.clear());
+        let previous = Vec::from_iter(all.iter_mut().flat_map(|source| std::mem::take(&mut source.supplied)));
+        let adopted = previous.iter().filter(|code| is_only_classes(code));
+        all.extend(adopted.map(|code| Source::new("Listing.java".into(), code, "")));
         let mut check = JavaCheck { sources: needed(&mut all), ..JavaCheck::default() };
         let mut compiled = compile(&check.sources, &Config::new());
         if let (Err(_), Some(earlier), [own, others @ ..]) = (&compiled, earlier, &all[..])
-            && let Ok(Some(result)) = with_library(|library| supply(library, own, others, earlier))
+            && let Ok(Some(result)) =
+                with_library(|library| supply(library, own, &OtherListings::new(others), earlier, &previous))
         {
             (check.sources, check.supplied) = (result.sources, result.names);
             compiled =
@@ -85,5 +88,6 @@ impl JavaCheck {
 /// A page's set-up blocks are among the sources too, so their classes can be found there.
 pub(crate) fn needed(all: &mut [Source]) -> Vec<Source> {
     all.iter_mut().filter(|source| is_only_classes(&source.setup)).for_each(|source| source.setup.clear());
-    all.split_first().map_or_else(|| vec![Source::default()], |(own, others)| with_dependencies(own, others))
+    all.split_first()
+        .map_or_else(|| vec![Source::default()], |(own, others)| OtherListings::new(others).with_dependencies(own))
 }

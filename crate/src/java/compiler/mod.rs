@@ -6,10 +6,12 @@
 //! | [`resolver`] | the names in scope in a function | `symbols` |
 //! | [`typing`] | inferred type arguments, assignments and checked exceptions | `symbols` |
 //! | [`emitter`] | the bytecode's tables, and a function's slots and labels | `symbols` |
+//! | [`data_flow`] | where values come from | |
 //! | [`translate`] | the walk over a function's syntax tree | all of them |
 //!
 //! [`Compiler`] has what outlasts a function. An error ends its function, and the others are still checked.
 
+mod data_flow;
 mod emitter;
 #[cfg(test)]
 mod fixture;
@@ -21,6 +23,7 @@ mod usage;
 
 pub(crate) use self::usage::{DeclaredClass, Reference, ReferenceKind, Role, Unresolved, Usage};
 
+use self::data_flow::DataFlow;
 use self::emitter::Emitter;
 use self::symbols::{ClassId, Symbols};
 use self::translate::{Findings, Translator};
@@ -36,12 +39,19 @@ use crate::sorting::SharedSort;
 pub(super) fn check(units: &[&Unit], files: &[Source], usage: &mut Usage) -> Result<(), Vec<Error>> {
     let no_members = ClassDeclaration::default();
     let mut compiler = Compiler::new(units, files, &no_members)?;
+    compiler.findings.flow = DataFlow::recording();
     compiler.compile_reachable(Scope::Program);
     let (symbols, mut references) = (&compiler.symbols, std::mem::take(&mut compiler.findings.references));
     // A lambda is compiled once for each overload that might take it.
     references.shared_sort_by_key(|reference| (reference.source, reference.at));
     references.dedup_by_key(|reference| (reference.source, reference.at, reference.kind));
-    *usage = Usage { has_main: symbols.main_method().is_some(), references, classes: DeclaredClass::all(symbols) };
+    *usage = Usage {
+        has_main: symbols.main_method().is_some(),
+        reads_arguments: compiler.findings.reads_arguments,
+        flow: std::mem::take(&mut compiler.findings.flow),
+        references,
+        classes: DeclaredClass::all(symbols),
+    };
     compiler.report()
 }
 

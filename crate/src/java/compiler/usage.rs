@@ -1,5 +1,6 @@
 //! What checking a program finds besides errors: the members that it refers to, and how it uses a name that it lacks.
 
+use super::data_flow::DataFlow;
 use super::symbols::{ClassId, Symbols, Type};
 use crate::java::syntax::tree::{CONSTRUCTOR, Modifiers, Position};
 
@@ -7,6 +8,9 @@ use crate::java::syntax::tree::{CONSTRUCTOR, Modifiers, Position};
 #[derive(Debug, Default)]
 pub(crate) struct Usage {
     pub has_main: bool,
+    /// A `main` of the first file reads its parameter.
+    pub reads_arguments: bool,
+    pub flow: DataFlow,
     /// In the order of the text, and without those of supplied lines.
     pub references: Vec<Reference>,
     /// Those of the first file that can have instances.
@@ -25,8 +29,6 @@ pub(crate) struct Reference {
     pub declared_at: Option<Position>,
     pub is_to_library: bool,
     pub kind: ReferenceKind,
-    /// Of a field: its value is in the condition of a branch or loop.
-    pub is_in_condition: bool,
     /// Of a call: the variable before its dot.
     pub receiver: Option<String>,
     /// Of a call: each argument's text, if it is a constant.

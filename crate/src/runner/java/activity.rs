@@ -57,6 +57,9 @@ pub(super) enum Pending {
         topic: String,
     },
     BeginTransaction,
+    EndTransaction {
+        method: &'static str,
+    },
     /// With the topic that it is about.
     Other {
         method: &'static str,
@@ -74,8 +77,8 @@ impl Pending {
             Command::Extended(ExtendedCommand::WithTimeout { command, .. }) => Pending::of(command)?,
             Command::Transaction(TransactionCommand::Begin) => Pending::BeginTransaction,
             Command::Transaction(TransactionCommand::Init) => other("initTransactions", None),
-            Command::Transaction(TransactionCommand::Commit) => other("commitTransaction", None),
-            Command::Transaction(TransactionCommand::Abort) => other("abortTransaction", None),
+            Command::Transaction(TransactionCommand::Commit) => Pending::EndTransaction { method: "commitTransaction" },
+            Command::Transaction(TransactionCommand::Abort) => Pending::EndTransaction { method: "abortTransaction" },
             Command::Admin(admin) => match admin {
                 AdminCommand::Extended(
                     CreateTopic { validate_only: true, .. }
@@ -124,12 +127,14 @@ impl Activity {
                 self.failed_sends.add(Outcome::SendFailed, &topic, &exception)
             }
             (Pending::BeginTransaction, _) => self.open_transactions += usize::from(failure.is_none()),
-            (Pending::Other { method, topic }, None) => {
-                let has_ended = matches!(method, "commitTransaction" | "abortTransaction");
-                self.open_transactions = self.open_transactions.saturating_sub(has_ended.into());
-                self.done.add(Outcome::Succeeded, method, &|| topic.clone())
+            (Pending::EndTransaction { method }, None) => {
+                self.open_transactions = self.open_transactions.saturating_sub(1);
+                self.done.add(Outcome::Succeeded, method, &|| None)
             }
-            (Pending::Other { method, .. }, _) => self.done.add(Outcome::Failed, method, &exception),
+            (Pending::Other { method, topic }, None) => self.done.add(Outcome::Succeeded, method, &|| topic.clone()),
+            (Pending::Other { method, .. } | Pending::EndTransaction { method }, _) => {
+                self.done.add(Outcome::Failed, method, &exception)
+            }
         }
     }
 
@@ -139,6 +144,7 @@ impl Activity {
             match pending {
                 Pending::Send { topic, value } => self.unsent.add_record(Outcome::Unsent, &topic, &value),
                 Pending::Other { method, topic } => self.done.add(Outcome::Abandoned, method, &|| topic.clone()),
+                Pending::EndTransaction { method } => self.done.add(Outcome::Abandoned, method, &|| None),
                 Pending::Prepare { .. } | Pending::BeginTransaction => {}
             }
         }

@@ -192,8 +192,7 @@ impl Analysis {
                 customs.takes_config = true;
             }
             let others = NAMES.into_iter().skip_while(|name| *name != "log");
-            context.has_arguments =
-                uses("args") || (outline.main_class().is_some() && outline.mentioned.contains(&"args"));
+            context.has_arguments = uses("args") || (outline.main_class().is_some() && self.usage.reads_arguments);
             let others =
                 others.filter(|name| needs.is_fragment && (uses(name) || (*name == "args" && context.has_arguments)));
             context.members.extend(others.map(declare));

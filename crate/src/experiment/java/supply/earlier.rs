@@ -8,11 +8,9 @@ const SETTERS: [&str; 4] = ["put", "set", "add", "remove"];
 
 /// From the first listing at or after `nearest` that declares it. The nearest listing is first.
 pub(super) fn declaration(listings: &[Outline<'_>], nearest: usize, name: &Unresolved) -> Option<Candidate> {
-    let declares = |item: &Item<'_>| {
-        item.name == name.name && if name.is_method { item.kind == ItemKind::Method } else { item.is_variable() }
-    };
     let mut all = listings.iter().enumerate().skip(nearest);
-    let (index, position) = all.find_map(|(index, it)| Some((index, it.items.iter().rposition(declares)?)))?;
+    let (index, position) =
+        all.find_map(|(index, it)| Some((index, it.items.iter().rposition(|item| declares(item, name))?)))?;
     let (item, later) = listings[index].items[position..].split_first()?;
     let origin = Origin::Earlier { index, is_variable: !name.is_method };
     let candidate = |code| Some(Candidate { code, origin, is_certain: true });
@@ -44,4 +42,19 @@ pub(super) fn declaration(listings: &[Outline<'_>], nearest: usize, name: &Unres
         (_, false) => format!("static {of} {};\nstatic {{{statements}\n}}", item.code),
     };
     candidate(code)
+}
+
+/// The copy among the `previous` declarations, for an editor that does not have the earlier listings.
+pub(super) fn kept(previous: &[String], samples: &[Candidate], name: &Unresolved) -> Option<Candidate> {
+    let code = previous.iter().find(|code| Outline::of_text(code).top_level().any(|item| declares(item, name)))?;
+    let origin = Origin::Earlier { index: 0, is_variable: !name.is_method };
+    samples.iter().all(|sample| sample.code != *code).then(|| Candidate {
+        code: code.clone(),
+        origin,
+        is_certain: true,
+    })
+}
+
+fn declares(item: &Item<'_>, name: &Unresolved) -> bool {
+    item.name == name.name && if name.is_method { item.kind == ItemKind::Method } else { item.is_variable() }
 }

@@ -11,7 +11,8 @@ use serde::Serialize;
 use self::samples::Samples;
 use super::customary::{Analysis, NAMES, client_kind};
 use crate::java::{
-    CompileError, Correction, Library, Outline, Position, ReferenceKind, Role, Source, Unresolved, with_dependencies,
+    CompileError, Correction, Library, OtherListings, Outline, Position, ReferenceKind, Role, Source, Unresolved,
+    offer_repair,
 };
 use crate::message::message;
 use crate::sorting::SharedSort;
@@ -77,7 +78,9 @@ struct Supplier<'a> {
     library: &'a Library,
     own: &'a Source,
     outline: &'a Outline<'a>,
-    others: &'a [Source],
+    others: &'a OtherListings<'a>,
+    /// What the listing was given before an edit.
+    previous: &'a [String],
     /// Of the others, of which the first so many are earlier.
     outlines: Vec<Outline<'a>>,
     earlier: usize,
@@ -90,16 +93,25 @@ struct Supplier<'a> {
 }
 
 /// `None` after a syntax error. The first `earlier` of the others precede the listing, the nearest first.
-pub(super) fn supply(library: &Library, own: &Source, others: &[Source], earlier: usize) -> Option<Supplied> {
+pub(super) fn supply(
+    library: &Library,
+    own: &Source,
+    others: &OtherListings<'_>,
+    earlier: usize,
+    previous: &[String],
+) -> Option<Supplied> {
     let outline = &library.read(std::slice::from_ref(own)).ok()?.outlines.pop()?;
-    let (outlines, earlier) =
-        (others.iter().map(|source| Outline::of_text(&source.text)).collect(), earlier.min(others.len()));
+    let (outlines, earlier) = (
+        others.sources.iter().map(|source| Outline::of_text(&source.text)).collect(),
+        earlier.min(others.sources.len()),
+    );
     let (samples, declarations) = (Samples::new(outline), Vec::new());
     let mut supplier = Supplier {
         library,
         own,
         outline,
         others,
+        previous,
         outlines,
         earlier,
         samples,
@@ -125,7 +137,7 @@ fn new_error<'a>(analysis: &'a Analysis, before: &[CompileError]) -> Option<&'a 
 impl Supplier<'_> {
     fn sources(&self) -> Vec<Source> {
         let supplied = self.declarations.iter().map(|it| it.candidate.code.clone()).collect();
-        with_dependencies(&Source { supplied, ..self.own.clone() }, self.others)
+        self.others.with_dependencies(&Source { supplied, ..self.own.clone() })
     }
 
     fn check(&mut self) -> Option<Analysis> {
@@ -154,6 +166,7 @@ impl Supplier<'_> {
             self.add(name, code, Origin::Usual);
         }
         let (mut analysis, mut tried) = (self.check()?, Vec::new());
+        self.samples.has_tests = analysis.tests.is_some();
         loop {
             let open = analysis.errors.iter().filter_map(|error| Some((error, error.unresolved.as_deref()?)));
             let key = |error: &CompileError, name: &Unresolved| (error.source, name.name.clone(), name.is_method);
@@ -299,11 +312,12 @@ impl Supplier<'_> {
         // A text may show a method after its use, as it may a class.
         let listings = if name.is_method { &self.outlines[..] } else { &self.outlines[..self.earlier] };
         let found = [nearest, 0].into_iter().find_map(|nearest| earlier::declaration(listings, nearest, name));
-        let mut candidates = Vec::from_iter(found);
+        let samples = self.samples.suiting(name);
+        let mut candidates = Vec::from_iter(found.or_else(|| earlier::kept(self.previous, &samples, name)));
         if self.meant(name).is_some() {
             return candidates;
         }
-        candidates.extend(self.samples.suiting(name));
+        candidates.extend(samples);
         candidates.extend((is_own && name.role != Role::Class).then(|| self.samples.placeholder(name)));
         candidates
     }
@@ -314,10 +328,13 @@ impl Supplier<'_> {
 
     fn finish(self, analysis: Analysis) -> Supplied {
         let (mut names, mut lacking) = (Vec::new(), Vec::new());
+        let is_ours = |line| {
+            self.declaration_at(0, line).is_some_and(|index| self.declarations[index].candidate.origin == Origin::Usual)
+        };
+        let lines = analysis.usage.flow.deciding_lines(&is_ours);
+        let deciding = Vec::from_iter(lines.into_iter().map(|line| self.declaration_at(0, line)));
         for (index, Declaration { name, candidate, error }) in self.declarations.iter().enumerate() {
-            let mut conditions = analysis.usage.references.iter().filter(|it| it.is_in_condition);
-            let decides = conditions
-                .any(|it| it.declared_at.and_then(|at| self.declaration_at(it.source, at.line)) == Some(index));
+            let decides = deciding.contains(&Some(index));
             match (candidate.origin, error) {
                 (origin, Some(error)) if origin == Origin::Placeholder || (origin == Origin::Invented && decides) => {
                     lacking.push((error.clone(), Some(candidate.code.clone())));
@@ -337,7 +354,8 @@ impl Supplier<'_> {
             .filter(|it| !has_placeholder || it.unresolved.is_some() || it.correction.is_some());
         lacking.extend(remaining.map(|error| (error, None)));
         lacking.shared_sort_by_key(|(error, _)| (error.source, error.at()));
-        Supplied { errors: self.with_advice(lacking), sources: self.sources(), names }
+        let sources = self.sources();
+        Supplied { errors: offer_repair(&sources, self.with_advice(lacking)), sources, names }
     }
 
     /// Each error comes with the declaration to offer, if one has been tried. One correction adds them all.

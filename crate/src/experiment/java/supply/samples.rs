@@ -109,7 +109,7 @@ impl<'a> Samples<'a> {
         Samples {
             outline,
             keys: ClientKeys::new(),
-            has_tests: outline.has(&["@", "Test"]) || outline.has(&[".", "Test"]),
+            has_tests: false,
             produced: arguments("ProducerRecord"),
             consumed: arguments("ConsumerRecord"),
         }

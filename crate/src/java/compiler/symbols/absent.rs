@@ -159,9 +159,11 @@ impl<'a> Symbols<'a> {
             }
             let package = owner.join(".");
             let rows = self.rows(&|owner| owner == package && member.starts_with(char::is_uppercase));
-            if let Some(row) = rows.iter().find(|row| row.has(member)).or_else(|| rows.iter().find(|row| row.has("*")))
-            {
+            if let Some(row) = rows.iter().find(|row| row.has(member)) {
                 return row.refusal(&name, None);
+            } else if let Some(row) = rows.iter().find(|row| row.has("*")) {
+                // Its classes are not listed, so only the package is known to be real.
+                return foreign_name(&name).unwrap_or_else(|| row.refusal(&format!("{package}.*"), None));
             } else if rows.iter().any(|row| row.release.is_none()) {
                 let message = message!("java-not-in-package", package, name = &**member);
                 return match self.importable(member, place) {
@@ -190,9 +192,8 @@ impl<'a> Symbols<'a> {
         rows.retain(|row| row.entries.contains(name) && row.has(name));
         let is_imported =
             |row: &&Row<'_>| row.owner == "java.lang" || imports.iter().any(|one| one.path.join(".") == row.owner);
-        let is_likely = |row: &&Row<'_>| {
-            name.matches(char::is_uppercase).count() > 1 || name == "Nested" || COMMON_PACKAGES.contains(&row.owner)
-        };
+        let is_likely =
+            |row: &&Row<'_>| name.matches(char::is_uppercase).count() > 1 || COMMON_PACKAGES.contains(&row.owner);
         let row = rows.iter().find(is_imported).or_else(|| rows.iter().find(is_likely))?;
         Some(row.refusal(&format!("{}.{name}", row.owner), None))
     }

@@ -32,7 +32,7 @@ pub enum Argument<'a> {
 
 impl<'a> Argument<'a> {
     pub fn all(cx: &mut Translator<'_, 'a>, expressions: &'a [Expression]) -> Checked<Vec<Argument<'a>>> {
-        let argument = |expression: &'a Expression| match expression.kind {
+        let argument = |cx: &mut Translator<'_, 'a>, expression: &'a Expression| match expression.kind {
             _ if is_functional(expression) => Functional::new(cx, expression).map(Argument::Function),
             Kind::Call { .. } | Kind::New(_) => match cx.nested(expression.at, |cx| Call::begin(cx, expression))? {
                 call if call.result.has_unknowns() => Ok(Argument::Call(call.into())),
@@ -46,7 +46,11 @@ impl<'a> Argument<'a> {
                 }
             }),
         };
-        expressions.iter().map(argument).collect()
+        let merged = |expression| {
+            let mark = cx.findings.flow.mark();
+            argument(cx, expression).inspect(|_| _ = cx.findings.flow.merge(mark))
+        };
+        expressions.iter().map(merged).collect()
     }
 
     pub fn argument_type(&self) -> ArgumentType<'_> {
@@ -85,7 +89,7 @@ fn candidates(
 
 impl<'a> Call<'a> {
     pub fn begin(cx: &mut Translator<'_, 'a>, expression: &'a Expression) -> Checked<Call<'a>> {
-        let at = expression.at;
+        let (at, mark) = (expression.at, cx.findings.flow.mark());
         match &expression.kind {
             Kind::Call { name, .. } if matches!(&**name, "this" | "super") => {
                 cx.error(at, message!("java-misplaced", word = format!("{name}(…)")))
@@ -109,7 +113,7 @@ impl<'a> Call<'a> {
                     },
                 };
                 let type_arguments = cx.symbols.resolve_all(type_arguments, cx.resolver.place())?;
-                let used = cx.findings.used.len();
+                cx.findings.flow.merge(mark);
                 let arguments = Argument::all(cx, arguments)
                     .map_err(|error| cx.as_argument(error, qualifier.of(), name, arguments))?;
                 let call = Call::of_method(cx, at, qualifier, name, type_arguments, arguments)?;
@@ -118,16 +122,21 @@ impl<'a> Call<'a> {
                 {
                     reference.receiver = Some(variable.to_string());
                 }
-                // What a client returns is the cluster's, whatever the arguments were.
-                let method = cx.symbols.method(call.selected.method);
-                if !method.is_static() && cx.is_beyond_jdk(method.owner) {
-                    cx.findings.used.truncate(used);
-                }
-                Ok(call)
+                Ok(call.with_flow(cx, mark))
             }
-            Kind::New(creation) => Call::of_creation(cx, at, creation),
+            Kind::New(creation) => Ok(Call::of_creation(cx, at, creation)?.with_flow(cx, mark)),
             _ => cx.error(at, message!("java-not-a-value")),
         }
+    }
+
+    /// The operands since `mark` are its receiver and each argument.
+    pub fn with_flow(self, cx: &mut Translator<'_, 'a>, mark: usize) -> Call<'a> {
+        let inputs = |argument: &Argument<'_>| match argument {
+            Argument::Function(function) => Some(function.inputs),
+            _ => None,
+        };
+        cx.flow_through(self.selected.method, mark, &Vec::from_iter(self.arguments.iter().filter_map(inputs)));
+        self
     }
 
     pub fn of_method(
@@ -168,7 +177,9 @@ impl<'a> Call<'a> {
     }
 
     fn of_creation(cx: &mut Translator<'_, 'a>, at: Position, creation: &'a Creation) -> Checked<Call<'a>> {
+        let mark = cx.findings.flow.mark();
         let outer = creation.outer.as_ref().map(|outer| cx.value(outer, None)).transpose()?;
+        cx.findings.flow.merge(mark);
         // In `outer.new Inner()`, the name is that of a member of the class of `outer` (JLS 15.9.1).
         let class = outer.as_ref().and_then(|outer| outer.of.class());
         let place = Place { class: class.or(cx.resolver.place().class), ..cx.resolver.place().clone() };
@@ -217,10 +228,12 @@ impl<'a> Call<'a> {
 
     /// `this(…)` or `super(…)`.
     pub fn delegate(cx: &mut Translator<'_, 'a>, at: Position, to: Type, arguments: &'a [Expression]) -> Checked<Code> {
+        let mark = cx.findings.flow.mark();
+        cx.findings.flow.merge(mark);
         let mut arguments = Argument::all(cx, arguments)?;
         let selected = select(cx, at, &candidates(cx, at, &to, CONSTRUCTOR, Vec::new())?, &mut arguments)?;
         let callee = Callee::Method(Op::Load(0).into(), cx.invoke(selected.method, false)?, to);
-        Ok(Call { at, callee, selected, arguments, result: Type::Void }.complete(cx, None)?.code)
+        Ok(Call { at, callee, selected, arguments, result: Type::Void }.with_flow(cx, mark).complete(cx, None)?.code)
     }
 
     /// If `wanted` cannot be met it is ignored here, and the caller's conversion reports it.

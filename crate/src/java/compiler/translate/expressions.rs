@@ -97,11 +97,9 @@ impl<'a> Translator<'_, 'a> {
 
     /// One that selects a branch.
     pub fn deciding_value(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
-        let mark = self.findings.used.len();
+        let (mark, line) = (self.findings.flow.mark(), self.main_line(expression.at));
         let typed = self.value(expression, wanted);
-        for index in self.findings.used_since(mark) {
-            self.findings.references[index].is_in_condition = true;
-        }
+        self.findings.flow.decide(mark, line);
         typed
     }
 

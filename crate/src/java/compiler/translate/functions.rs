@@ -8,6 +8,7 @@ use super::statements::{Statements, synchronized};
 use super::unreached::report_others;
 use crate::java::bytecode::{Function, Op, Primitive, Value};
 use crate::java::compiler::Checked;
+use crate::java::compiler::data_flow::Holder;
 use crate::java::compiler::emitter::{Body, Code, Frame, code};
 use crate::java::compiler::resolver::Local;
 use crate::java::compiler::symbols::{ClassId, INT, MethodId, Place, Type};
@@ -30,9 +31,14 @@ fn method(outside: &mut Translator<'_, '_>, id: MethodId) -> Checked<Function> {
     let place = Place { types: names.zip(method.type_parameters.clone()).collect(), ..outside.symbols.inside(owner) };
     let file = outside.emitter.file_of(outside.symbols, owner).filter(|_| !modifiers.is_implied);
     let mut cx = outside.enter(place, Frame::new(name, !modifiers.is_static, file.map(|file| file.last_line)));
-    for (parameter, of) in declaration.parameters.iter().zip(signature.parameters) {
-        cx.declare_variable(parameter, of)?;
+    let (flow_name, mark, line) = (cx.flow_name(id), cx.findings.flow.mark(), cx.main_line(declaration.at));
+    for (index, (parameter, of)) in declaration.parameters.iter().zip(signature.parameters).enumerate() {
+        let is_immutable = cx.is_immutable(&of);
+        let variable = Holder::Variable(cx.declare_variable(parameter, of)?.variable);
+        cx.findings.flow.read(Holder::Parameter(flow_name.clone(), index), is_immutable);
+        cx.findings.flow.define(variable, mark, None);
     }
+    let first = cx.resolver.locals().first().map(|local| Holder::Variable(local.variable));
     let parameters = usize::from(!modifiers.is_static) + declaration.parameters.len();
     let mut code = match &declaration.body {
         None => host_call(&mut cx, declaration, &signature.result)?,
@@ -40,6 +46,9 @@ fn method(outside: &mut Translator<'_, '_>, id: MethodId) -> Checked<Function> {
         Some(statements) => Statements::function_body(&mut cx, &signature.result, statements, declaration.end)
             .map_err(|error| report_others(&mut cx, statements, error))?,
     };
+    cx.findings.flow.define(Holder::Result(flow_name), mark, line);
+    cx.findings.reads_arguments |=
+        &**name == "main" && line.is_some() && first.is_some_and(|first| cx.findings.flow.is_read(&first));
     if modifiers.is_synchronized {
         let lock = if modifiers.is_static { cx.class_object(&Type::raw(owner))? } else { Op::Load(0).into() };
         code = synchronized(&mut cx, lock, code)?;
@@ -112,7 +121,9 @@ fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: boo
                 else {
                     continue;
                 };
+                let (mark, line) = (cx.findings.flow.mark(), cx.main_line(*at));
                 let value = cx.expression_as(value, &cx.symbols.field(field).declared.clone())?;
+                cx.findings.flow.define(Holder::Field(field), mark, line);
                 let store = if is_static {
                     Op::PutStatic(cx.emitter.static_field(field))
                 } else {

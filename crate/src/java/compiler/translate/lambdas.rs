@@ -4,8 +4,10 @@ use super::Translator;
 use super::calls::{Argument, Call};
 use super::expressions::{Qualifier, Typed};
 use super::statements::Statements;
+use crate::java::bytecode::Primitive;
 use crate::java::bytecode::{Op, Value};
 use crate::java::compiler::Checked;
+use crate::java::compiler::data_flow::{Holder, Node};
 use crate::java::compiler::emitter::{Code, Step, code};
 use crate::java::compiler::resolver::Local;
 use crate::java::compiler::symbols::{INT, MethodId, Signature, Type};
@@ -18,6 +20,9 @@ pub struct Functional<'a> {
     at: Position,
     kind: Form<'a>,
     shape: Shape,
+    /// In the data flow.
+    pub inputs: Node,
+    result: Node,
 }
 
 enum Form<'a> {
@@ -37,6 +42,7 @@ pub fn is_functional(expression: &Expression) -> bool {
 impl<'a> Functional<'a> {
     pub fn new(cx: &mut Translator<'_, 'a>, expression: &'a Expression) -> Checked<Functional<'a>> {
         let mut shape = Shape { arities: Vec::new(), may_be_void: true, may_have_result: true };
+        let mark = cx.findings.flow.mark();
         let kind = match &expression.kind {
             Kind::Lambda(lambda) => {
                 shape.arities.push(lambda.parameters.len());
@@ -58,7 +64,9 @@ impl<'a> Functional<'a> {
             }
             _ => Form::Choice(expression),
         };
-        Ok(Functional { at: expression.at, kind, shape })
+        let (inputs, result) = (cx.findings.flow.merge(mark), cx.findings.flow.add_node());
+        cx.findings.flow.push(result);
+        Ok(Functional { at: expression.at, kind, shape, inputs, result })
     }
 
     pub fn shape(&self) -> &Shape {
@@ -128,7 +136,14 @@ impl<'a> Functional<'a> {
         let captured: Vec<Code> = receiver.into_iter().chain(loads).collect();
         let parameters = signature.parameters.len();
         let mut inner = cx.enter(cx.resolver.place().clone(), cx.frame.lambda(parameters, this.is_some()));
+        let (mark, line) = (inner.findings.flow.mark(), inner.main_line(at));
         let body = inner.nested(at, |inner| self.body(inner, &signature, &locals))?;
+        match signature.result {
+            // The branch on a predicate is often in the library.
+            Type::Primitive(Primitive::Boolean) => inner.findings.flow.decide(mark, line),
+            Type::Void => drop(inner.findings.flow.take(mark)),
+            _ => inner.findings.flow.move_to(mark, self.result),
+        }
         let function = inner.finish(at, 1 + parameters, body, &signature.throws)?;
         let number = cx.emitter.add_function(function);
         let mut code = new_lambda(cx, cx.symbols.erasure(&interface), captured.len(), number)?;
@@ -159,7 +174,7 @@ impl<'a> Functional<'a> {
             code.push(code![Op::Load(0), Op::GetField(field), Op::Store(slot)]);
         }
         let body = match &self.kind {
-            Form::Reference(of, name) => referenced_call(cx, at, of, name, signature)?,
+            Form::Reference(of, name) => referenced_call(cx, at, of, name, signature, self.inputs)?,
             Form::Choice(_) => return cx.error(at, message!("java-not-a-value")),
             Form::Lambda(Lambda { parameters, body, .. }) => {
                 for ((slot, parameter), of) in (1..).zip(parameters).zip(&signature.parameters) {
@@ -168,7 +183,9 @@ impl<'a> Functional<'a> {
                         .as_ref()
                         .map_or(Ok(of.clone()), |name| cx.resolver.resolve_type(cx.symbols, name))?;
                     let value = cx.cast(Typed::new(parameter.at, Op::Load(slot), of.clone()), &declared)?.code;
-                    code.push(code![value, Op::Store(cx.declare_variable(parameter, declared)?.slot)]);
+                    let local = cx.declare_variable(parameter, declared)?;
+                    cx.findings.flow.assign(Holder::Variable(local.variable), self.inputs);
+                    code.push(code![value, Op::Store(local.slot)]);
                 }
                 match body {
                     LambdaBody::Block { statements, .. } => {
@@ -223,6 +240,7 @@ fn referenced_call(
     of: &Qualifier,
     name: &Name,
     signature: &Signature,
+    inputs: Node,
 ) -> Checked<Typed> {
     let values: Vec<Typed> =
         (1..).zip(&signature.parameters).map(|(slot, of)| Typed::new(at, Op::Load(slot), of.clone())).collect();
@@ -261,5 +279,7 @@ fn referenced_call(
             }
         }
     };
-    call.complete(cx, Some(&signature.result).filter(|result| **result != Type::Void))
+    let mark = cx.findings.flow.mark();
+    (0..=values.len()).for_each(|_| cx.findings.flow.push(inputs));
+    call.with_flow(cx, mark).complete(cx, Some(&signature.result).filter(|result| **result != Type::Void))
 }

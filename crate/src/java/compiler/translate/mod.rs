@@ -9,6 +9,7 @@ mod classes;
 mod conversions;
 mod entry_points;
 mod expressions;
+mod flows;
 mod functions;
 mod lambdas;
 mod operators;
@@ -22,6 +23,7 @@ pub use self::classes::include_class;
 pub use self::entry_points::entry_points;
 pub use self::functions::function;
 
+use super::data_flow::DataFlow;
 use super::emitter::{Code, Emitter, Frame, code};
 use super::resolver::{Local, Resolver};
 use super::symbols::{ClassId, Place, Symbols, Type, VariableId};
@@ -32,8 +34,6 @@ use crate::java::bytecode::{Function, Op};
 use crate::java::completion::Completion;
 use crate::java::syntax::tree::{Name, Position, Variable};
 use crate::message::{Message, message};
-use crate::ordered::BTreeMap;
-use crate::sorting::SharedSort;
 
 /// The parser's limit, with room for constants that use other constants.
 const DEPTH_MAX: usize = 200;
@@ -43,26 +43,12 @@ const DEPTH_MAX: usize = 200;
 pub struct Findings {
     pub errors: Vec<Error>,
     pub references: Vec<Reference>,
-    /// The indexes of the fields' references that the code has used, directly or through a local variable.
-    pub used: Vec<usize>,
-    /// Those in the values of each local variable.
-    pub sources: BTreeMap<VariableId, Vec<usize>>,
+    pub flow: DataFlow,
+    pub reads_arguments: bool,
     /// The classes of the program that are still to be checked.
     pub unchecked: Vec<ClassId>,
     /// Present if it compiles only to find these.
     pub completions: Option<Vec<Completion>>,
-}
-
-impl Findings {
-    /// `mark` is an earlier length of `used`. Few enough are kept that a long chain of variables stays cheap.
-    fn used_since(&self, mark: usize) -> Vec<usize> {
-        const KEPT_MAX: usize = 64;
-        let mut used = self.used[mark..].to_vec();
-        used.shared_sort();
-        used.dedup();
-        used.truncate(KEPT_MAX);
-        used
-    }
 }
 
 pub struct Translator<'c, 'a> {
@@ -139,7 +125,6 @@ impl<'c, 'a> Translator<'c, 'a> {
     fn refer(&mut self, at: Position, kind: ReferenceKind, owner: ClassId, name: &str, declared_at: Position) {
         let (unit, owner) = (self.resolver.place().unit, self.symbols.class(owner));
         let Some(source) = unit.checked_sub(self.symbols.main_unit()).filter(|_| at.column > 0) else { return };
-        self.findings.used.extend((kind == ReferenceKind::Read).then_some(self.findings.references.len()));
         self.findings.references.push(Reference {
             source,
             at,
@@ -148,18 +133,9 @@ impl<'c, 'a> Translator<'c, 'a> {
             declared_at: (owner.place.unit == unit).then_some(declared_at),
             is_to_library: self.symbols.is_library(owner.place.unit),
             kind,
-            is_in_condition: false,
             receiver: None,
             arguments: Vec::new(),
         });
-    }
-
-    /// The variable has got a value from what the code has used since `mark`.
-    fn note_sources(&mut self, local: &Local, mark: usize) {
-        if self.findings.used.len() > mark {
-            self.findings.used.extend(self.findings.sources.remove(&local.variable).unwrap_or_default());
-            self.findings.sources.insert(local.variable, self.findings.used_since(mark));
-        }
     }
 
     /// Whether it is a class of the library that the JDK does not have.

@@ -4,6 +4,7 @@ use super::Translator;
 use super::expressions::{Qualifier, Typed};
 use super::operators::binary;
 use crate::java::bytecode::{Op, Operator, Primitive, Value};
+use crate::java::compiler::data_flow::Holder;
 use crate::java::compiler::emitter::{Code, Frame, Step, code};
 use crate::java::compiler::resolver::{Binding, Local};
 use crate::java::compiler::symbols::{FieldId, INT, Symbols, Type, VariableId};
@@ -80,6 +81,16 @@ impl VariableAccess {
         Self { at, storage, of }
     }
 
+    fn holder(&self) -> Option<Holder> {
+        match self.storage {
+            Storage::Local(Local { variable, .. }) | Storage::Captured(_, _, variable) => {
+                Some(Holder::Variable(variable))
+            }
+            Storage::Static(_, id) | Storage::Field(_, id) => Some(Holder::Field(id)),
+            Storage::Element(_) | Storage::Length(_) => None,
+        }
+    }
+
     fn refer(&self, cx: &mut Translator<'_, '_>, kind: ReferenceKind) {
         if let Storage::Static(_, id) | Storage::Field(_, id) = self.storage
             && let Some(declaration) = cx.symbols.field(id).declaration
@@ -90,10 +101,13 @@ impl VariableAccess {
 
     pub fn read(self, cx: &mut Translator<'_, '_>) -> Typed {
         self.refer(cx, ReferenceKind::Read);
+        if let Some(holder) = self.holder() {
+            let is_immutable = cx.is_immutable(&self.of);
+            cx.findings.flow.read(holder, is_immutable);
+        }
         let Self { at, storage, of } = self;
         let (code, described, constant, declared) = match storage {
             Storage::Local(Local { name, slot, variable, is_captured, .. }) => {
-                cx.findings.used.extend(cx.findings.sources.get(&variable).into_iter().flatten());
                 let check =
                     (cx.variables.starts_unset(variable) && !is_captured).then(|| Step::Use(slot, at, name.clone()));
                 if is_captured {
@@ -163,22 +177,18 @@ impl VariableAccess {
         yields_old: Option<bool>,
     ) -> Checked<Typed> {
         let role = if operator.is_some() { Role::Updated } else { Role::Assigned };
+        let mark = cx.findings.flow.mark();
         let mut found = Self::new(cx, target).map_err(|error| cx.as_peer(error, target, value, role))?;
         found.refer(cx, ReferenceKind::Write);
-        let (at, of) = (found.at, found.of.clone());
+        let (at, of, holder) = (found.at, found.of.clone(), found.holder());
+        let (object, mark) = (cx.findings.flow.merge(mark), cx.findings.flow.mark());
         let (before, address, store) = found.address(cx, operator.is_some())?;
         let result = yields_old.map(|_| cx.frame.slot());
         let keep = |is_old: bool| {
             result.filter(|_| yields_old == Some(is_old)).map(|slot| code![Op::Duplicate, Op::Store(slot)])
         };
         let value = match operator {
-            None => {
-                let (mark, code) = (cx.findings.used.len(), cx.expression_as(value, &of)?);
-                if let Storage::Local(local) = &found.storage {
-                    cx.note_sources(local, mark);
-                }
-                code
-            }
+            None => cx.expression_as(value, &of)?,
             Some(operator) => {
                 let (mut old, operand) = (found.read(cx), cx.value(value, None)?);
                 old.code.push(keep(true));
@@ -193,6 +203,11 @@ impl VariableAccess {
                 cx.assign(new, &of)?
             }
         };
+        let assigned = cx.findings.flow.merge(mark);
+        match holder {
+            Some(holder) => cx.findings.flow.assign(holder, assigned),
+            None => cx.findings.flow.store(object, assigned),
+        }
         Ok(Typed::new(
             at,
             code![before, address, value, keep(false), store, result.map(Op::Load)],

@@ -9,6 +9,7 @@ use super::Translator;
 use super::classes::declare_class;
 use super::expressions::Typed;
 use crate::java::bytecode::{Op, Operator, Value};
+use crate::java::compiler::data_flow::Holder;
 use crate::java::compiler::emitter::{Code, Label, Step, code};
 use crate::java::compiler::resolver::Local;
 use crate::java::compiler::symbols::Type;
@@ -131,7 +132,11 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             Kind::Class(declaration) => {
                 return declare_class(self.cx, declaration, None).map(|_| Flow::plain(Code::default()));
             }
-            Kind::Expression(expression) => Flow::plain(self.cx.effect(expression)?),
+            Kind::Expression(expression) => {
+                let (mark, code) = (self.cx.findings.flow.mark(), self.cx.effect(expression)?);
+                self.cx.findings.flow.take(mark);
+                Flow::plain(code)
+            }
             Kind::If { condition, then, otherwise } => self.if_statement(condition, then, otherwise.as_deref())?,
             Kind::Loop { start, condition, steps, body, tests_first } => {
                 let (flow, bindings) =
@@ -175,7 +180,7 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             .as_ref()
             .map(|_| self.cx.symbols.declared_type(variable, self.cx.resolver.place()))
             .transpose()?;
-        let mark = self.cx.findings.used.len();
+        let mark = self.cx.findings.flow.mark();
         let value = variable.value.as_ref().map(|value| self.cx.value(value, declared.as_ref())).transpose()?;
         let Some(of) = declared.or_else(|| Some(value.as_ref()?.of.clone()).filter(|of| *of != Type::Null)) else {
             return self.cx.error(variable.at, message!("java-needs-type", name = &*variable.name));
@@ -186,7 +191,7 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             self.cx.variables.leave_unset(local.variable);
             return Ok((Op::Unset(local.slot).into(), local));
         };
-        self.cx.note_sources(&local, mark);
+        self.cx.findings.flow.define(Holder::Variable(local.variable), mark, None);
         self.cx.variables.initialize(local.variable, constant);
         Ok((code.then(Op::Store(local.slot)), local))
     }
@@ -277,6 +282,7 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         of: &'a Expression,
         body: &'a Statement,
     ) -> Checked<Flow> {
+        let mark = self.cx.findings.flow.mark();
         let of = self.cx.value(of, None).map_err(|error| self.cx.as_iterable(error, of, variable))?;
         let (at, source) = (variable.at, self.cx.frame.slot());
         let iterable = self.cx.symbols.required("java.lang", "Iterable")?;
@@ -319,8 +325,9 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             next.of.clone()
         };
         let test = code![self.cx.line(at, true), test];
-        let enter =
-            code![self.cx.assign(next, &declared)?, Op::Store(self.cx.declare_variable(variable, declared)?.slot)];
+        let (next, local) = (self.cx.assign(next, &declared)?, self.cx.declare_variable(variable, declared)?);
+        self.cx.findings.flow.define(Holder::Variable(local.variable), mark, None);
+        let enter = code![next, Op::Store(local.slot)];
         let (flow, _) = self.loop_body(labels, Some(test), enter, body, step, None)?;
         Ok(Flow::plain(start.then(flow.code)))
     }

@@ -1,0 +1,53 @@
+//! Adds calls to the program's data flow.
+
+use super::Translator;
+use crate::java::compiler::data_flow::{Holder, Node};
+use crate::java::compiler::symbols::{ClassId, MethodId, Type};
+use crate::java::syntax::tree::{Name, Position};
+
+impl Translator<'_, '_> {
+    /// `None` outside the first file.
+    pub fn main_line(&self, at: Position) -> Option<u32> {
+        (self.resolver.place().unit == self.symbols.main_unit()).then_some(at.line)
+    }
+
+    pub fn is_immutable(&self, of: &Type) -> bool {
+        *of == self.symbols.string() || !of.is_reference()
+    }
+
+    pub fn flow_name(&self, id: MethodId) -> Name {
+        let method = self.symbols.method(id);
+        let class = &self.symbols.class(method.owner).declaration.name;
+        if method.declaration.result.is_some() { &method.declaration.name } else { class }.clone()
+    }
+
+    /// The operands since `mark` are the receiver and each argument. `functions` are the inputs of those that are functions.
+    pub fn flow_through(&mut self, id: MethodId, mark: usize, functions: &[Node]) {
+        let operands = self.findings.flow.take(mark);
+        let Some((&receiver, arguments)) = operands.split_first() else { return };
+        let (method, name) = (self.symbols.method(id), self.flow_name(id));
+        let is_library = self.symbols.is_library_class(method.owner);
+        let is_client_api = self.is_beyond_jdk(method.owner);
+        let is_closeable = |class: &ClassId| self.symbols.class(*class).name == "java.lang.AutoCloseable";
+        // What a client returns is the cluster's, whatever it was given.
+        if is_client_api && self.symbols.class(method.owner).ancestors.iter().any(is_closeable) {
+            return;
+        }
+        let has_receiver = !method.is_static() && method.declaration.result.is_some();
+        let arguments = if is_client_api && has_receiver { &[] } else { arguments };
+        let (flow, last) = (&mut self.findings.flow, method.declaration.parameters.len().saturating_sub(1));
+        // The library's code is not followed, so it may do anything with them.
+        let is_opaque = is_library || method.is_abstract();
+        flow.push(receiver);
+        for (index, &argument) in arguments.iter().enumerate() {
+            flow.push(argument);
+            flow.assign(Holder::Parameter(name.clone(), index.min(last)), argument);
+            if is_opaque && has_receiver {
+                flow.store(receiver, argument);
+            }
+        }
+        let inputs = flow.merge(mark);
+        functions.iter().for_each(|function| flow.link(inputs, *function));
+        flow.read(Holder::Result(name), is_library);
+    }
+}
