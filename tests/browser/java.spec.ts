@@ -338,3 +338,11 @@ test("a listing that reads its arguments gets a field for them", async ({ host, 
   await button(page, "Run").click();
   await expect(page.locator(".stdout")).toHaveText(["[a, b c]"]);
 });
+
+test("a link with a reader's program opens on it", async ({ page }) => {
+  const act = encodeURIComponent("do.0_0.run-java/App/App.java/int cups = 2;/");
+  await page.goto(
+    `/embed.html?experiment=playground#lab=playground&v=3&seed=1&at=9000&mode=playground&act=${act}&end=1`,
+  );
+  await expect(page.locator(".cm-content")).toHaveText("int cups = 2;");
+});

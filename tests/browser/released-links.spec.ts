@@ -17,7 +17,8 @@ async function expectOpened(lab: Lab, text: string): Promise<void> {
   for (const key of ["seed", "step", "at", "view", "mode", "preset", "file"])
     expect(shared.get(key), key).toBe(link.get(key));
   expect(actionsOf(shared)).toEqual(actionsOf(link));
-  await expect(lab.element.locator(".notice")).toHaveCount(0);
+  const isFailingRun = link.get("lab") === "lose-no-order" && text.includes("crash");
+  await expect(lab.element.locator(".notice")).toHaveText(isFailingRun ? [/^\s*This run is from an earlier/] : []);
 }
 
 for (const { release, links, saved } of RELEASES) {

@@ -21,6 +21,8 @@ export interface Link {
   /** In the playground, what replaces the lab's own experiment: a built-in one, or a compressed file. */
   preset: string;
   file: string;
+  /** Whether Java programs ran at the same instants for its author as they do here. */
+  hasCurrentTiming: boolean;
   /** Whether its end is missing. The parameter that was cut is left out. */
   truncated: boolean;
   /** Its parameters, as they were given. */
@@ -28,6 +30,8 @@ export interface Link {
 }
 
 const VERSION = "3";
+/** Rises when a release moves the instants at which Java programs reach their lines. Links of 0.3.0 state none. */
+const JAVA_TIMING = "2";
 /** The last parameter of a complete link. */
 const END = "end";
 /** The query parameter that carries a link on a page whose fragment is not ours. */
@@ -41,6 +45,7 @@ export function linkParameters(name: string, run: ShownRun, extra: Record<string
   if (step === undefined) parameters.set("at", position.atEnd ? "end" : String(position.us));
   else parameters.set("step", String(step + 1));
   for (const [key, value] of Object.entries(extra)) if (value) parameters.set(key, value);
+  if (lesson.clients.some(({ isJava }) => isJava)) parameters.set("timing", JAVA_TIMING);
   for (const action of run.session?.linkActions() ?? []) parameters.append("act", action);
   parameters.set(END, "1");
   return parameters.toString();
@@ -90,6 +95,7 @@ export function parseLink(text: string): Link {
     playground: parameters.get("mode") === "playground",
     preset: parameters.get("preset") ?? "",
     file: parameters.get("file") ?? "",
+    hasCurrentTiming: parameters.get("timing") === JAVA_TIMING,
     truncated,
     text,
   };

@@ -21,6 +21,8 @@ const en = {
   solution: "Solution",
   useSolution: "Put it in the editor",
   reset: "Reset",
+  otherTiming:
+    "This run is from an earlier version, so its fault may hit another line. Check finds a failing run again.",
   resetHint: "Back to the starter. You can restore your edits afterwards.",
 };
 
@@ -45,6 +47,7 @@ const zh: ExerciseMessages = {
   solution: "参考答案",
   useSolution: "放入编辑器",
   reset: "重置",
+  otherTiming: "这次运行来自较早的版本，故障可能落在另一行。点击“检查”可以重新找到失败的运行。",
   resetHint: "恢复初始代码。之后仍可恢复你的修改。",
 };
 

@@ -30,6 +30,7 @@ import { freeName } from "./forms.js";
 import { historyPanel } from "./history.js";
 import { JavaPrograms } from "./java-programs.js";
 import { LiveRun } from "./live-run.js";
+import { openingNotice } from "./opening-notice.js";
 import { loadStoredOpening } from "./opening-picture.js";
 import { PANEL_MODULES, type Panels } from "./panels.js";
 import { scenarioMenu } from "./scenario-menus.js";
@@ -40,9 +41,6 @@ import { goToStart } from "./start.js";
 import { stillOf, type Still, type StoredOpening } from "./still.js";
 import { UndoneWork, keepUndoneJava } from "./undo.js";
 import { Viewer, type Parts } from "./viewer.js";
-
-/** Of the actions of a link that could not be applied. */
-const SKIPPED_SHOWN = 5;
 
 /** A code block of the page that shows a Java program of the run. */
 export interface JavaWatcher {
@@ -211,7 +209,6 @@ export class StepPlayground extends Viewer<LiveRun> {
   }
 
   #show(run: LiveRun, scenario: Scenario, isNew: boolean): void {
-    const text = labMessages[this.language];
     const { link, saved } = this.opening;
     const isFirst = !this.open;
     this.dialog.close();
@@ -231,13 +228,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     [this.#challenge, this.#blocks] = [new ChallengeBanner(), new Blocks()];
     this.#undone = undefined;
     this.reportedErrors = run.journal.filter(({ error }) => error).length;
-    const skipped = [...scenario.unread, ...run.unapplied];
-    this.notice =
-      !isNew && link?.truncated
-        ? text.linkTruncated
-        : skipped.length > 0
-          ? `${run.session.linkError()?.[this.language] ?? ""}\n${text.linkUnapplied(skipped.slice(0, SKIPPED_SHOWN))}`.trim()
-          : run.state.lesson.warnings.map((warning) => text.warning(warning[this.language])).join("\n");
+    this.notice = openingNotice(run, isNew ? undefined : link, scenario.unread, this.language);
     // A link or a lesson shows one instant, and a timed challenge would fail by itself, so time waits for the reader.
     const isInstant = !isNew && link !== undefined && saved.link?.text !== link.text;
     const waits = isInstant || exercise !== undefined || run.session.challenge()?.timed;

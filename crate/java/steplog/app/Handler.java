@@ -1,5 +1,5 @@
 // An effect that a fragment is supplied with. The other side is src/runner/java/effects.rs.
-// src/experiment/java/customs.rs has its counterpart for a real JVM.
+// src/experiment/java/customary has its counterpart for a real JVM.
 package steplog.app;
 
 import java.nio.charset.StandardCharsets;
