@@ -31,6 +31,7 @@ const { values } = parseArgs({
     runs: { type: "string", default: "5" },
     records: { type: "string", default: "1000000" },
     only: { type: "string" },
+    chapter: { type: "string", default: "book/en/src/applications.md" },
     loads: { type: "string" },
     binary: { type: "string" },
     baseline: { type: "string" },
@@ -76,7 +77,8 @@ if (wants("playground")) {
 if (wants("package")) {
   buildSite();
   const { packageRows } = await import("./cluster-start.ts");
-  rows.push(...packageRows(options));
+  const { chapterRow } = await import("./chapter.ts");
+  rows.push(...packageRows(options), chapterRow(values.chapter, options.runs));
 }
 for (const part of ["record", "live", "report"].filter(wants)) {
   buildSite();

@@ -1,26 +1,22 @@
-// Runs each Java listing of the book as its Run button does: in the interpreter, on an empty broker.
-// tests/java/book.test.ts compiles them with javac.
+// Runs the book's blocks with `steplog check`. tests/java/book.test.ts compiles its Java with javac.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { spawnSync } from "node:child_process";
 import { test } from "node:test";
 
 import { root } from "../../www/scripts/root.mjs";
+import type { BlockReport } from "../../www/src/bin/chapter/check.js";
 import { type Sample, samples } from "../java/book/samples.ts";
-import { CLUSTER, checkLast, runListing } from "../support/java-listing.ts";
-
-const EXIT_ON_STOP = 130;
 
 /** By the id of a listing's lab: what it prints, or how many records it sends if it prints nothing. */
 const RESULTS: Record<string, RegExp | number> = {
   "first-send": 1,
   callback: /^1 failed$/,
-  partitioner: /^vip: partition 0\nbob: partition [12]\nkim: partition [12]$/,
+  partitioner: /^vip: partition 0\nbob: partition 1\nkim: partition 2$/,
   interceptor: /^written to orders-0@0$/,
   "first-poll": /^0@0 tea$/,
   rewind: /^orders-0@0 tea\norders-0@1 milk$/,
-  "commit-first": /^processed tea\nprocessed milk\nprocessed jam$/,
-  "process-first": /^(processed .*\n?){3}$/,
+  "commit-first": /^orders-0@0 v0\norders-0@1 v1\norders-0@2 v2$/,
+  "process-first": /^((payments-0@[0-3] v\d\n){4}payments-0@4 v4\n?){2}$/,
   "finished-offsets": /^(payments-0@\d .*\n?){3}$/,
   "processed-ids": /^p1: balance 10\np2: balance 20\np1: balance 20$/,
   transfer: 2,
@@ -45,26 +41,31 @@ const RESULTS: Record<string, RegExp | number> = {
 const listingsIn = (language: "en" | "zh"): Sample[] => samples(language).filter(({ kind }) => kind === "java");
 const listings = listingsIn("en");
 
+const args = ["dist/bin.js", "check", "book/en/src", "--marked", "--json"];
+const { stdout, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: "utf8" });
+const { blocks } = JSON.parse(stdout || assert.fail(stderr)) as { blocks: BlockReport[] };
+
 test("both languages have the same listings, and each has a cluster of its own", () => {
   assert.deepEqual(listingsIn("zh"), listings);
-  for (const language of ["en", "zh"])
-    for (const { page, lab } of listings) {
-      const text = readFileSync(join(root, `book/${language}/src/${page}.md`), "utf8");
-      assert.ok(text.includes(`<step-lab hidden id="${lab}" mode="playground" experiment="${CLUSTER}">`), lab);
-    }
   assert.deepEqual(
     listings.map(({ lab }) => lab),
     Object.keys(RESULTS),
   );
 });
 
+test("no block fails", () =>
+  assert.deepEqual(
+    blocks.filter(({ status }) => status === "failed"),
+    [],
+  ));
+
 for (const listing of listings)
   test(`${listing.page}: ${listing.lab}`, () => {
-    const { sources, errors, supplied, notes } = checkLast({ text: listing.code, setup: listing.setup });
-    assert.deepEqual([errors, supplied, notes], [[], [], []]);
-    const { state, sent, output } = runListing(sources);
-    const [printed, expected] = [output.map(({ text }) => text).join("\n"), RESULTS[listing.lab ?? ""]];
-    assert.ok(state.kind === "exited" && [0, EXIT_ON_STOP].includes(state.code), `${JSON.stringify(state)} ${printed}`);
+    const index = listings.filter(({ page }) => page === listing.page).indexOf(listing);
+    const ofPage = blocks.filter(({ file, language }) => language === "java" && file.endsWith(`${listing.page}.md`));
+    const { status, notes, output, sent } = ofPage[index] ?? assert.fail();
+    assert.deepEqual([status, notes.filter((note) => !note.startsWith("It failed, as marked"))], ["passed", []]);
+    const [printed, expected] = [output.join("\n"), RESULTS[listing.lab ?? ""]];
     if (expected instanceof RegExp) assert.match(printed, expected);
     else assert.deepEqual([sent, printed], [expected, ""]);
   });

@@ -64,7 +64,7 @@ test("a block can be edited, and resetting the page undoes edits and commands", 
   await host.open(block(CREATE) + block(`kafka-topics.sh ${SERVER} --list`));
   const [create, list] = [nth(page, 0), nth(page, 1)];
   await button(create, "Edit").click();
-  await create.locator("code").fill(CREATE.replace("news", "sport"));
+  await create.getByRole("textbox").fill(CREATE.replace("news", "sport"));
   await run(create, "Created topic sport.");
   await run(create, "already exists");
   await run(list, "sport");
@@ -79,15 +79,15 @@ test("a block can be edited, and resetting the page undoes edits and commands", 
 test("an edit stays with its block after a reload, going back and a reset", async ({ host, page }) => {
   const java = `<step-command>${pre("int a;", "java")}</step-command>`;
   await host.open(block("echo a") + block("echo a") + java);
-  const listings = page.locator("step-command > pre");
+  const listings = page.locator("step-command").locator("pre:has(code):visible, .cm-content");
   await button(nth(page, 1), "Edit").click();
-  await page.keyboard.type("echo b\n");
+  await nth(page, 1).getByRole("textbox").pressSequentially("echo b\n");
   await button(nth(page, 2), "Edit").click();
-  await page.keyboard.type("int b; ");
+  await nth(page, 2).getByRole("textbox").pressSequentially("int b; ");
   const edited = ["echo a", "echo b\necho a", "int b; int a;"];
   await page.goto("about:blank");
   await page.goBack();
-  await expect(listings).toHaveText(edited);
+  await expect(listings).toHaveText(edited, { useInnerText: true });
   await expect(page.getByText("Edited")).toHaveCount(2);
   await expect(page.locator(":focus")).toHaveCount(0);
   await run(nth(page, 1), "b");
@@ -99,7 +99,7 @@ test("an edit stays with its block after a reload, going back and a reset", asyn
   await host.open(block("echo new") + block("echo a") + block("echo a") + java);
   for (const index of [2, 3]) await button(nth(page, index), "Restore my edit").click();
   await page.reload();
-  await expect(listings).toHaveText(["echo new", ...edited]);
+  await expect(listings).toHaveText(["echo new", ...edited], { useInnerText: true });
 });
 
 test("a correction is no longer offered once the reader has typed more", async ({ host, page }) => {
@@ -108,7 +108,7 @@ test("a correction is no longer offered once the reader has typed more", async (
   await button(page, "Run").click();
   await expect(correction).toBeVisible();
   await button(page, "Edit").click();
-  await page.keyboard.type("int mine; ");
+  await page.getByRole("textbox").pressSequentially("int mine; ");
   await expect(correction).toHaveCount(0);
 });
 
@@ -125,7 +125,7 @@ test("an edit survives a router, also if the browser stores nothing", async ({ h
       { path, html },
     );
   await button(page, "Edit").click();
-  await code.fill("echo mine");
+  await page.getByRole("textbox").fill("echo mine");
   await expect(page.getByText("cannot save your edit")).toBeVisible();
   // A router creates the next page's elements, or reuses them.
   for (const [replaced, other, own] of [
@@ -134,9 +134,9 @@ test("an edit survives a router, also if the browser stores nothing", async ({ h
   ] as const) {
     await navigate("other.html", replaced, other);
     await expect(button(page, "Edit")).toBeVisible();
-    await expect(code).toContainText("kafka-");
+    await expect(code).toBeVisible();
     await navigate("post.html", replaced, own);
-    await expect(code).toHaveText("echo mine");
+    await expect(page.getByRole("textbox")).toHaveText("echo mine");
   }
 });
 

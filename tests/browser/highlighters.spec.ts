@@ -2,6 +2,7 @@
 import { readFileSync, readdirSync } from "node:fs";
 import type { Page } from "@playwright/test";
 
+import type { BlockEditor } from "../../www/src/prose/block-editor.js";
 import { CSP, button, expect, test } from "./host.js";
 
 const DIRECTORY = new URL("../fixtures/highlighters/", import.meta.url);
@@ -37,8 +38,10 @@ for (const [how, wrap] of [
     await expect(button(page, "Run")).toHaveCount(FORMS.length);
     for (const { name } of FORMS) {
       await button(section(page, name), "Edit").dispatchEvent("click");
-      const text = await section(page, name).locator("[contenteditable]").textContent();
-      expect.soft(lines(text ?? ""), name).toEqual(lines(read("commands.sh")));
+      const text = await section(page, name)
+        .locator("step-block-editor")
+        .evaluate((editor: BlockEditor) => editor.text);
+      expect.soft(lines(text), name).toEqual(lines(read("commands.sh")));
     }
   });
 
@@ -56,7 +59,9 @@ const asCommands = (blocks: string[]): string =>
 async function editedLines(page: Page, count: number): Promise<string[][]> {
   await expect(button(page, "Edit")).toHaveCount(count);
   await button(page, "Edit").evaluateAll((buttons: HTMLElement[]) => buttons.forEach((edit) => edit.click()));
-  return (await page.locator("[contenteditable]").allTextContents()).map(lines);
+  const editors = page.locator("step-block-editor");
+  await expect(editors).toHaveCount(count);
+  return (await editors.evaluateAll((all: BlockEditor[]) => all.map(({ text }) => text))).map(lines);
 }
 
 test("a diff is read and run without its removed lines", async ({ host, page }) => {

@@ -20,7 +20,12 @@ function release(...args: string[]) {
 test("a binary's archive has it with our licence and those of its crates", () => {
   const { status, stderr, files } = release("binary", "--binary", steplog, ...(isLinux ? ["--glibc", "2.100"] : []));
   assert.equal(status, 0, stderr);
-  const archive = unzipSync(readFileSync(files.join()));
+  const [zip = "", tarball = ""] = files.sort();
+  assert.match(
+    spawnSync("tar", ["-tzf", tarball], { encoding: "utf8" }).stdout,
+    /^package\/third-party-licenses.txt$/m,
+  );
+  const archive = unzipSync(readFileSync(zip));
   const entry = (name: string) => archive[name] ?? assert.fail(`no ${name}`);
   assert.ok(readFileSync(steplog).equals(entry("steplog")));
   for (const name of ["LICENSE", "NOTICE"])

@@ -160,7 +160,10 @@ fn a_fact_over_indistinguishable_records_has_no_value_and_says_why() {
 
 #[test]
 fn the_examples_of_the_reference_run() {
-    let examples = include_str!("../../docs/reference/experiments.md").split("```toml\n").skip(1);
+    let examples =
+        concat!(include_str!("../../docs/reference/experiments.md"), include_str!("../../docs/reference/faults.md"))
+            .split("```toml\n")
+            .skip(1);
     let examples: Vec<&str> = examples.map(|rest| rest.split("```").next().unwrap()).collect();
     assert!(examples.len() >= 5);
     for example in examples {

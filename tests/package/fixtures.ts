@@ -12,7 +12,7 @@ export { expect };
 export const SUB_PATH = "/course/";
 const POLL_MS = 50;
 
-interface Servers {
+export interface Servers {
   /** Serves a directory under `SUB_PATH` and returns its URL. */
   serve(directory: string): Promise<string>;
   /** Starts a Node program, and resolves once it has printed a loopback address. */

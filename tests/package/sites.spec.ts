@@ -119,11 +119,14 @@ async function readSite(page: Page, site: Site, url: string): Promise<void> {
   });
 
   await test.step("a block queries the lesson at its current step", async () => {
-    const block = page.locator("step-command");
+    const block = page.locator("step-command").first();
     await expectOutput(block, /Leader: 2/);
     await lesson.locator("section.lab").press("Home");
     await expectOutput(block, /Leader: 1/);
   });
+
+  await test.step("a listing is a client of a lab", () =>
+    expectOutput(page.locator("step-command").last(), /v2\s*— crashed/));
 
   if (site.hasRouter) expect(await loadedAt(), "the router has loaded every page").toBe(firstLoadedAt);
 

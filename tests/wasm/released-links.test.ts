@@ -85,3 +85,31 @@ test("every experiment of release 0.1.0 still has the event numbers that its lin
   });
   expect(renumbered).toEqual([]);
 });
+
+test("`docker kill` loses records with acks=0, but keeps its timing in a released link", () => {
+  const program =
+    'props.put("acks", "0"); props.put("linger.ms", 0); for (;; Thread.sleep(20)) producer.send(new ProducerRecord<>("t", "v"));';
+  const open = (kind: string) => {
+    const session = new engine.Session(builtIn("playground-single"), undefined, {});
+    const actions = [
+      `do.0_0.run-java/A/A.java/${program}/`,
+      `do.3000000_0.${kind}/0/docker kill kafka`,
+      `do.6500000_0.${kind}/0/docker start kafka`,
+    ];
+    session.runUntil(0);
+    session.openLink(actions);
+    session.runUntil(25e6);
+    session.work(Infinity);
+    session.seek(25e6);
+    expect(session.linkActions().slice(1)).toEqual(actions.slice(1));
+    return [
+      session.scene({ columns: 1, chips: 1 }).totals.lost,
+      /dying_ms = 100\n.*boot_ms = 14_?300/s.test(session.exportToml()),
+    ];
+  };
+  // One record every 20 ms, for the 100 ms in which the broker hangs.
+  expect([open("shell"), open("console")]).toEqual([
+    [5, true],
+    [0, false],
+  ]);
+});

@@ -8,6 +8,9 @@ import { root } from "./root.mjs";
 
 const rustLicenses = join(root, "www/pkg/licenses.md");
 
+/** Only the npm command has these, so Vite does not see them. */
+const BIN_PACKAGES = ["entities", "marked", "parse5"];
+
 interface Crate {
   name: string;
   version: string;
@@ -34,7 +37,10 @@ export function licenseFiles(thirdParty: string): [string, string][] {
 
 /** Completes the licences of a site that Vite has bundled. */
 export function writeLicenses(site: string): void {
-  const packages = readFileSync(join(site, LICENSE_FILES.thirdParty), "utf8") + omggifLicense();
+  const packages =
+    readFileSync(join(site, LICENSE_FILES.thirdParty), "utf8") +
+    omggifLicense() +
+    BIN_PACKAGES.map(packageLicense).join("");
   for (const [name, text] of licenseFiles(packages + readFileSync(rustLicenses, "utf8")))
     writeFileSync(join(site, name), text);
 }
@@ -80,4 +86,10 @@ export async function crateLicenses(target: string, selection: string[]): Promis
 function omggifLicense(): string {
   const source = readFileSync(join(root, "node_modules/omggif/omggif.js"), "utf8");
   return `\n## The licence of omggif\n\n${/^.*?IN THE SOFTWARE\./s.exec(source)?.[0].replace(/^\/\/ ?/gm, "")}\n`;
+}
+
+function packageLicense(name: string): string {
+  const read = (file: string): string => readFileSync(join(root, "node_modules", name, file), "utf8");
+  const { version, license } = JSON.parse(read("package.json")) as { version: string; license: string };
+  return `\n## ${name} - ${version} (${license})\n\n${read("LICENSE")}`;
 }

@@ -1,19 +1,20 @@
-// `npm run release -- tarball | binary`: builds a file for a release, tries it, and writes it to target/assets.
+// `npm run release -- tarball | binary`: builds files for a release, tries them, and writes them to target/assets.
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { type Zippable, zipSync } from "fflate";
 
+import { EXECUTABLE } from "../src/bin/native.js";
 import { messageOf } from "../src/error-message.js";
 import { output, run, targetDirectory } from "./command.js";
 import { crateLicenses, licenseFiles } from "./licenses.js";
+import { packNative } from "./native-package.js";
 import { root } from "./root.mjs";
 import { rust } from "./toolchain.mjs";
 
 const USAGE =
   "Usage: npm run release -- (tarball | binary [--binary PATH] [--glibc VERSION]) [--tag TAG] [--out DIRECTORY]";
-const EXECUTABLE = process.platform === "win32" ? "steplog.exe" : "steplog";
 /** A ZIP entry with Unix's mode of an executable file. */
 const EXECUTABLE_ENTRY = { os: 3, attrs: 0o100755 << 16 };
 
@@ -45,7 +46,11 @@ async function tarball(scratch: string): Promise<string> {
   return file;
 }
 
-async function binaryArchive(scratch: string, given: string | undefined, glibc: string | undefined): Promise<string> {
+async function binaryArchives(
+  scratch: string,
+  given: string | undefined,
+  glibc: string | undefined,
+): Promise<string[]> {
   rust();
   if (!given) await run("cargo", ["build", "--release", "--locked"]);
   const binary = resolve(given ?? join(targetDirectory, "release", EXECUTABLE));
@@ -53,11 +58,11 @@ async function binaryArchive(scratch: string, given: string | undefined, glibc: 
   if (glibc !== undefined) await checkGlibc(binary, glibc);
   const target = await output("rustc", ["--print", "host-tuple"]);
   const files: Zippable = { [EXECUTABLE]: [readFileSync(binary), EXECUTABLE_ENTRY] };
-  for (const [name, text] of licenseFiles(await crateLicenses(target, ["--package=steplog"])))
-    files[name] = Buffer.from(text);
+  const licenses = licenseFiles(await crateLicenses(target, ["--package=steplog"]));
+  for (const [name, text] of licenses) files[name] = Buffer.from(text);
   const file = join(scratch, `steplog-${version}-${target}.zip`);
   writeFileSync(file, zipSync(files));
-  return file;
+  return [file, await packNative(scratch, binary, version, licenses)];
 }
 
 async function release(scratch: string): Promise<void> {
@@ -75,11 +80,12 @@ async function release(scratch: string): Promise<void> {
   if (asset !== "binary" && (asset !== "tarball" || binary || glibc)) throw new Error(USAGE);
   if (tag !== `v${version}`)
     throw new Error(`The tag is ${tag}, but package.json has ${version}. Change the version, or tag v${version}.`);
-  const file = await (asset === "tarball" ? tarball(scratch) : binaryArchive(scratch, binary, glibc));
-  const destination = join(out, basename(file));
+  const files = asset === "tarball" ? [await tarball(scratch)] : await binaryArchives(scratch, binary, glibc);
   mkdirSync(out, { recursive: true });
-  copyFileSync(file, destination);
-  console.log(destination);
+  for (const file of files) {
+    copyFileSync(file, join(out, basename(file)));
+    console.log(join(out, basename(file)));
+  }
 }
 
 const scratch = mkdtempSync(join(tmpdir(), "steplog-release-"));

@@ -24,10 +24,10 @@ export class CodeBlock {
   readonly code: HTMLElement;
   /** The outermost element that belongs to the block. */
   readonly frame: Element;
-  readonly #pre: HTMLElement;
+  readonly pre: HTMLElement;
 
   constructor(pre: HTMLElement) {
-    this.#pre = pre;
+    this.pre = pre;
     this.code = pre.querySelector("code") ?? pre;
     this.frame = outerFrame(pre);
   }
@@ -44,7 +44,7 @@ export class CodeBlock {
   }
 
   get #label(): string | undefined {
-    for (const element of [this.code, this.#pre, this.frame, this.frame.parentElement]) {
+    for (const element of [this.code, this.pre, this.frame, this.frame.parentElement]) {
       const [, prefixed, bare] = LANGUAGE_CLASS.exec(element?.getAttribute("class") ?? "") ?? [];
       const named = element?.getAttribute("data-language") ?? prefixed ?? bare;
       if (named) return named.toLowerCase();
@@ -52,7 +52,7 @@ export class CodeBlock {
     return undefined;
   }
 
-  /** Whether it is the hidden set-up of the next Java block. */
+  /** Whether it is the hidden set-up of the next block. */
   get isSetup(): boolean {
     return this.code.closest("[data-step-setup]") !== null;
   }
@@ -61,8 +61,6 @@ export class CodeBlock {
   get text(): string {
     const lines = withoutNumbers(linesOf(this.code));
     const shown = dedent(lines.map(textOf).join("\n"));
-    // The reader edits the result of a diff.
-    if (this.code.hasAttribute("contenteditable")) return shown;
     // Expressive Code replaces the signs of a diff with classes.
     const removed = lines.filter((line) => line.some(({ text, isRemoved }) => isRemoved && text));
     const hasSigns = removed.every((line) => textOf(line).startsWith("-"));
@@ -94,6 +92,10 @@ function isUnifiedDiff(text: string, label: string | undefined): boolean {
   if (label) return DIFF_LANGUAGE.test(label);
   return text.split("\n").every((line) => /^([-+ ]|$)/.test(line) || DIFF_HEADER.test(line));
 }
+
+/** For a block that no highlighter has marked. */
+export const afterDiff = (text: string, label: string | undefined): string =>
+  isUnifiedDiff(text, label) ? applyDiff(text) : text;
 
 function applyDiff(diff: string): string {
   const kept = diff.split("\n").filter((line) => !line.startsWith("-") && !DIFF_HEADER.test(line));

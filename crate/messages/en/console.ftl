@@ -61,3 +61,5 @@ correction-missing-group = the group `{ $id }` does not exist yet: a consumer or
 correction-placeholder = `{ $value }` stands for a value of your own
 correction-no-security = this cluster has no TLS or SASL, so it needs none of their settings
 correction-proposed-json = keep only the proposed JSON in the file
+console-container-exit = Modelled delay: the node hangs for { $ms } ms before it exits, and its sockets still accept data.
+console-container-boot = Modelled delay: the node takes { $ms } ms to start.

@@ -179,7 +179,7 @@ file-too-many-commands = at most { $max } commands are suggested: remove one
 file-invalid-console-path = `{ $path }` cannot name a file: use letters, digits, `.`, `_`, `-` and `/`
 file-console-file-too-large = a file of the console can have at most { $max } KiB
 file-too-many-console-files = the console can have at most { $max } files
-file-needs-java = `{ $key }` is for a client whose program is `java`
+file-needs-java = `{ $key }` is for a client whose program is `java`, or is a listing that is given with this file
 file-java-and-program = a client has either a `program` or `java`: remove one
 file-java-stops-early = `stop_at` must be after `start_at`
 file-java-kind = this program creates no { $kind }: write `kind = "{ $found }"`
@@ -201,3 +201,6 @@ file-exercise-endless = the script of { $name } has `repeat forever`, so the wor
 file-exercise-placeholder = `{ $found }` stands for nothing. Write `{ $known }` for the item that violates the requirement
 file-client-fault-boot = `boot_ms` applies only to a node. A Java program starts at once
 file-client-fault = only `kind = "kill"` applies to a client, and only to one with `java`. A script has the statement `crash`
+listing-unknown-client = the experiment has no client of this name. It has: { $names }
+listing-none = none of the Java files has statements or a `main`
+file-small-segments = { $message }. For smaller segments, set the topic configuration internal.segment.bytes={ $value }

@@ -107,3 +107,4 @@ idle-latest = It started after the existing records, because `auto.offset.reset`
 idle-committed = The group `{ $group }` has already committed the end of each partition. Send new records, or use a new `group.id` to read them again.
 idle-at-end = Its position is at the end of each partition. Send new records, or call `seekToBeginning`.
 idle-share-start = The share group `{ $group }` starts after the existing records: it has acknowledged them, or its `share.auto.offset.reset` is `latest`. Send new records.
+run-fault-missed = fault { $number } of the lab never began, so the program has not met it

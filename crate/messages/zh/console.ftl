@@ -61,3 +61,5 @@ correction-missing-group = 组 `{ $id }` 还不存在：启动消费者或重置
 correction-placeholder = `{ $value }` 是占位符，要换成实际的值
 correction-no-security = 这个集群没有启用 TLS 和 SASL，不需要相关配置
 correction-proposed-json = 文件里只能保留 Proposed 下面的那段 JSON
+console-container-exit = 模拟的延迟：节点先无响应 { $ms } ms 再退出，其间 socket 仍会接收数据。
+console-container-boot = 模拟的延迟：节点需要 { $ms } ms 才能启动。

@@ -179,7 +179,7 @@ file-too-many-commands = 最多可以推荐 { $max } 条命令：请删除一个
 file-invalid-console-path = `{ $path }` 不能用作文件名：请使用字母、数字、`.`、`_`、`-` 和 `/`
 file-console-file-too-large = 终端的单个文件不能超过 { $max } KiB
 file-too-many-console-files = 终端最多有 { $max } 个文件
-file-needs-java = `{ $key }` 只用于以 `java` 编写程序的客户端
+file-needs-java = `{ $key }` 只用于以 `java` 编写程序的客户端，或程序来自随本文件给出的代码清单的客户端
 file-java-and-program = 一个客户端只能有 `program` 或 `java` 之一：请删除其中一个
 file-java-stops-early = `stop_at` 必须晚于 `start_at`
 file-java-kind = 这个程序没有创建 { $kind }：请写 `kind = "{ $found }"`
@@ -201,3 +201,6 @@ file-exercise-endless = { $name } 的脚本里有 `repeat forever`，练习的�
 file-exercise-placeholder = `{ $found }` 没有含义。请用 `{ $known }` 表示违反要求的那一项
 file-client-fault-boot = `boot_ms` 只适用于节点，Java 程序会立即启动
 file-client-fault = 只有 `kind = "kill"` 可以用于客户端，而且该客户端必须带 `java`。脚本请使用 `crash` 语句
+listing-unknown-client = 实验中没有这个名字的客户端。现有：{ $names }
+listing-none = 这些 Java 文件都没有语句或 `main`
+file-small-segments = { $message }。需要更小的日志段时，请设置 topic 配置 internal.segment.bytes={ $value }

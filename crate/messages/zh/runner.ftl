@@ -73,3 +73,4 @@ activity-unsent-advice = 仍在生产者缓冲区中的消息会丢失，在 JVM
 activity-open-transaction = 程序结束时，有一个事务没有成功调用 `commitTransaction()`。`read_committed` 的消费者读不到未提交事务中的消息。
 activity-security-ignored = 已忽略 SSL 和 SASL 配置：程序连接的是 steplog 的集群，不需要认证。
 activity-times-modelled = 发送耗时来自模型：可以比较哪种配置更快，但不代表 Kafka 的实际性能。
+activity-uncaught = 线程 `{ $thread }` 因未捕获的 `{ $class }` 而结束。

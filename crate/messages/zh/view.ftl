@@ -104,3 +104,4 @@ idle-latest = `auto.offset.reset` 是 `latest`，所以它从已有消息之后�
 idle-committed = 消费组 `{ $group }` 提交的位移已在各分区末尾。请发送新消息，或换一个 `group.id` 重新读取。
 idle-at-end = 它的消费位置已在各分区末尾。请发送新消息，或调用 `seekToBeginning`。
 idle-share-start = 共享组 `{ $group }` 从已有消息之后开始：这些消息已被确认，或 `share.auto.offset.reset` 是 `latest`。请发送新消息。
+run-fault-missed = 实验的第 { $number } 个故障始终没有发生，程序没有遇到它

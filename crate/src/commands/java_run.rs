@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::output::escape_controls;
-use crate::experiment::java::{Compilation, JavaCheck, first_line};
+use crate::experiment::java::{ClientListing, Compilation, JavaCheck, first_line};
 use crate::experiment::reader::{DEFAULT_SEED, NODES_MAX, PARTITIONS_MAX, ReadError, check_new_topic_name, normalize};
 use crate::experiment::{
     ADMIN, Client, ClientKind, Cluster, Experiment, Focus, Links, Opening, Role, RunMode, ServerNode, Text, Topic,
@@ -66,6 +66,20 @@ pub(crate) fn compile_files(
         }));
     }
     if errors.is_empty() { Ok(compiled) } else { Err(errors) }
+}
+
+/// Each file that can run is the program of the client after which it is named. Also returns the notes on them.
+pub(crate) fn client_listings(files: Vec<CompiledFile>) -> Result<(Vec<ClientListing>, Vec<Message>), Message> {
+    let (mut listings, mut notes) = (Vec::<ClientListing>::new(), Vec::new());
+    for file in files.into_iter().filter(|file| file.compilation.can_run) {
+        let client = file_name(&file.path).trim_end_matches(".java").to_owned();
+        if listings.iter().any(|other| other.client == client) {
+            return Err(message!("run-java-file-twice", path = file_name(&file.path)));
+        }
+        listings.push(ClientListing { client, files: file.sources });
+        notes.extend(file.notes);
+    }
+    if listings.is_empty() { Err(message!("listing-none")) } else { Ok((listings, notes)) }
 }
 
 fn notes(check: &JavaCheck, file: &str) -> Vec<Message> {
@@ -278,7 +292,8 @@ impl JavaRun {
         let exits: Vec<_> = self.experiment.clients.iter().enumerate().filter_map(exit).collect();
         let mut lines = Vec::new();
         for (name, activity) in self.activities(programs) {
-            lines.extend(activity.notices().iter().map(|notice| Message::verbatim(name).with_detail(notice)));
+            let notices = [activity.problems(), activity.notices()].concat();
+            lines.extend(notices.iter().map(|notice| Message::verbatim(name).with_detail(notice)));
         }
         let stopped = exits.iter().filter(|(.., is_timed)| *is_timed);
         let stopped: Vec<Message> = stopped.map(|(name, ..)| Message::verbatim(name)).collect();

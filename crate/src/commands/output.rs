@@ -29,7 +29,7 @@ impl Output {
 }
 
 /// Escapes the control characters that a terminal would interpret, except line breaks.
-pub(super) fn escape_controls(text: &str) -> String {
+pub(crate) fn escape_controls(text: &str) -> String {
     let mut escaped = String::new();
     for c in text.chars() {
         match c.is_control() && c != '\n' {

@@ -428,6 +428,11 @@ fn parse_listeners(
     Ok(listeners)
 }
 
+/// For a refused setting: whether `internal.segment.bytes` is what it needs.
+pub(crate) fn is_small_segment(key: &str, value: &str) -> bool {
+    matches!(key, "log.segment.bytes" | "segment.bytes") && value.parse::<i32>().is_ok_and(|bytes| bytes > 0)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -20,7 +20,7 @@ pub(crate) trait Cluster {
 
     /// In the order of their ids.
     fn nodes(&self) -> Vec<NodeStatus<'_>>;
-    fn command_node(&mut self, node: i32, command: NodeCommand, event: EventId) -> Check;
+    fn command_node(&mut self, node: i32, command: NodeCommand, delay: Duration, event: EventId) -> Check;
     /// Returns its id.
     fn add_broker(&mut self, event: EventId) -> Check<i32>;
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::experiment::Control;
+use crate::experiment::NodeCommand;
 use crate::node::Duration;
 use crate::tools::ToolKind;
 
@@ -23,7 +23,13 @@ pub(crate) enum ConsoleEventKind {
     /// Lines of a tool's standard input.
     Input(String),
     Exited(i32),
-    Control(Control),
+    AddedBroker,
+    /// `delay` is how long the node takes to exit or to boot.
+    Node {
+        node: i32,
+        command: NodeCommand,
+        delay: Duration,
+    },
 }
 
 #[derive(Clone, Default)]

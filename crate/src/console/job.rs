@@ -12,6 +12,9 @@ use crate::node::{ConsoleInput, EventId};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sh::{Field, Operation, Scope, Script, Statement, Word};
 
+/// 128 + SIGINT.
+const INTERRUPTED: i32 = 130;
+
 const COMMANDS_MAX: usize = 5_000;
 /// Of the arguments, and of what the shell's own commands print.
 const BYTES_MAX: usize = 8 << 20;
@@ -87,6 +90,9 @@ impl Shell<'_> {
         }
         let terminal = &mut self.console.terminals[self.terminal];
         terminal.status = self.job.status;
+        // An empty line keeps the status of the one before.
+        terminal.has_failed |=
+            !self.job.has_process && !self.job.script.is_empty() && !matches!(self.job.status, 0 | INTERRUPTED);
         terminal.job = self.job.has_process.then_some(self.job);
     }
 

@@ -76,6 +76,11 @@ impl Console {
         self.files.extend(files);
     }
 
+    /// For the rest of the run.
+    pub fn remove_container_delays(&mut self) {
+        self.node_starts.are_containers_instant = true;
+    }
+
     pub fn history(&self) -> &[Arc<ConsoleEvent>] {
         self.history.events()
     }
@@ -130,7 +135,7 @@ impl Console {
             match sh::parse(&text) {
                 Err(SyntaxError::Incomplete) => terminal.continued = text + "\n",
                 Err(SyntaxError::Invalid(message)) => {
-                    terminal.status = 1;
+                    (terminal.status, terminal.has_failed) = (1, true);
                     terminal.trial.iter_mut().for_each(|trial| *trial = Trial::INVALID);
                     terminal.hint(&message);
                     pasted_characters(&text).iter().for_each(|pasted| terminal.hint(pasted));

@@ -5,23 +5,29 @@ use super::files::Files;
 use super::history::History;
 use super::outcome::{Done, Outcome};
 use super::{Check, Cluster, ConsoleEventKind};
-use crate::experiment::{Control, NodeCommand, Role, ServerNode};
+use crate::experiment::{NodeCommand, Role, ServerNode};
 use crate::message::{Message, message};
 use crate::node::{Duration, EventId};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::ordered::BTreeMap;
 use crate::sim::{ProcessId, ProcessState};
 use crate::tools::command_line::DockerVerb;
 
 /// Until a fault has been applied.
 pub(super) const SETTLING: Duration = Duration::from_ms(1);
 
+/// Those of the experiment `acks-0`. A killed container's kernel accepts data for a moment. A start needs a JVM, and waits
+/// until the broker's previous session has expired.
+const CONTAINER_EXIT: Duration = Duration::from_ms(100);
+const CONTAINER_BOOT: Duration = Duration::from_ms(14_300);
+
 /// What the console remembers about starting nodes.
 #[derive(Clone, Default)]
 pub(super) struct NodeStarts {
     /// The node that each properties file has started, by the file's name.
     pub by_file: BTreeMap<String, i32>,
-    /// Nodes that start again as soon as they have shut down.
-    pending: BTreeSet<i32>,
+    /// Nodes that start again as soon as they have shut down, each with its boot time.
+    pending: BTreeMap<i32, Duration>,
+    pub are_containers_instant: bool,
 }
 
 /// The commands that list, start and stop nodes.
@@ -34,28 +40,28 @@ pub(super) struct NodeCommands<'a> {
 
 impl NodeCommands<'_> {
     /// A node that is shutting down starts when it has exited.
-    pub fn command(&mut self, call: &Call<'_>, node: i32, command: NodeCommand) -> Check {
-        match self.cluster.command_node(node, command, call.event) {
-            Ok(()) => self.record(call.terminal, Control::Node { node, command }),
+    pub fn command(&mut self, call: &Call<'_>, node: i32, command: NodeCommand, delay: Duration) -> Check {
+        match self.cluster.command_node(node, command, delay, call.event) {
+            Ok(()) => self.record(call.terminal, ConsoleEventKind::Node { node, command, delay }),
             Err(_) if command == NodeCommand::Start && self.cluster.is_stopped(node) => {
-                _ = self.starts.pending.insert(node)
+                _ = self.starts.pending.insert(node, delay)
             }
             Err(obstacle) => return Err(obstacle),
         }
         Ok(())
     }
 
-    pub fn record(&mut self, terminal: usize, control: Control) {
-        self.history.record(self.cluster.elapsed(), terminal, ConsoleEventKind::Control(control));
+    pub fn record(&mut self, terminal: usize, event: ConsoleEventKind) {
+        self.history.record(self.cluster.elapsed(), terminal, event);
     }
 
     pub fn restart_if_wanted(&mut self, exited: ProcessId, event: EventId) {
         let node = self.cluster.nodes().iter().find(|node| node.process == exited).map(|node| node.id);
         if let Some(node) = node
-            && self.starts.pending.remove(&node)
-            && self.cluster.command_node(node, NodeCommand::Start, event).is_ok()
+            && let Some(delay) = self.starts.pending.remove(&node)
+            && self.cluster.command_node(node, NodeCommand::Start, delay, event).is_ok()
         {
-            self.record(0, Control::Node { node, command: NodeCommand::Start });
+            self.record(0, ConsoleEventKind::Node { node, command: NodeCommand::Start, delay });
         }
     }
 
@@ -81,6 +87,19 @@ impl NodeCommands<'_> {
             },
         };
         let mut outcome = Outcome { pause: (!call.is_last).then_some(SETTLING), ..Outcome::default() };
+        let delay = match verb {
+            _ if self.starts.are_containers_instant => Duration::ZERO,
+            "kill" => {
+                outcome.hints.push(message!("console-container-exit", ms = CONTAINER_EXIT.as_ms()));
+                outcome.pause = Some(Duration(CONTAINER_EXIT.0 + SETTLING.0));
+                CONTAINER_EXIT
+            }
+            "start" => {
+                outcome.hints.push(message!("console-container-boot", ms = CONTAINER_BOOT.as_ms()));
+                CONTAINER_BOOT
+            }
+            _ => Duration::ZERO,
+        };
         let applies = |node: &&ServerNode| self.cluster.is_stopped(node.id) == (command == NodeCommand::Start);
         let all = self.cluster.experiment().cluster.nodes.iter().filter(applies).map(ServerNode::host);
         let names: Vec<String> =
@@ -96,9 +115,9 @@ impl NodeCommands<'_> {
                 .container(&name)
                 .ok_or_else(|| failed(Message::verbatim(format!("No such container: {name}"))))?;
             let command = if verb == "restart" && self.cluster.is_stopped(node) { NodeCommand::Start } else { command };
-            self.command(call, node, command).map_err(failed)?;
+            self.command(call, node, command, delay).map_err(failed)?;
             if verb == "restart" && command == NodeCommand::ShutDown {
-                self.starts.pending.insert(node);
+                self.starts.pending.insert(node, Duration::ZERO);
             }
             outcome.stdout += &format!("{name}\n");
         }

@@ -1,11 +1,12 @@
 //! Nodes as processes: `kafka-server-start`, `kafka-server-stop`, `ps` and `kill`.
 
 use super::Arguments;
+use super::ConsoleEventKind;
 use super::cluster::last_number;
 use super::commands::Call;
 use super::nodes::{NodeCommands, SETTLING};
 use super::outcome::{Done, Outcome};
-use crate::experiment::{Control, NodeCommand, Role, ServerNode};
+use crate::experiment::{NodeCommand, Role, ServerNode};
 use crate::message::{Message, message};
 use crate::node::Duration;
 use crate::sh::file_name;
@@ -55,7 +56,7 @@ impl NodeCommands<'_> {
             let corrections = running.iter().map(|node| format!("kill -{signal} {}", process_id(*node)));
             return Ok(corrections.fold(refusal, Outcome::correct));
         };
-        nodes.into_iter().try_for_each(|node| self.command(call, node, command))?;
+        nodes.into_iter().try_for_each(|node| self.command(call, node, command, Duration::ZERO))?;
         Ok(Outcome { pause: Some(SETTLING), ..Outcome::default() })
     }
 
@@ -84,12 +85,12 @@ impl NodeCommands<'_> {
                 (node, Outcome::remark(message!("node-is-running", node = message!("file-node", id = node))))
             }
             Some(node) => {
-                self.command(call, node, NodeCommand::Start)?;
+                self.command(call, node, NodeCommand::Start, Duration::ZERO)?;
                 (node, starting(message!("node-is-starting", node = message!("file-node", id = node))))
             }
             None => {
                 let node = self.cluster.add_broker(call.event)?;
-                self.record(call.terminal, Control::AddBroker);
+                self.record(call.terminal, ConsoleEventKind::AddedBroker);
                 (node, starting(message!("console-broker-added", node)))
             }
         };
@@ -126,7 +127,7 @@ impl NodeCommands<'_> {
         Ok(match nodes[..] {
             [] => Outcome { status: 1, ..Outcome::text("No kafka server to stop\n".to_owned()) }.offer("docker ps"),
             [node] => {
-                self.command(call, node, NodeCommand::ShutDown)?;
+                self.command(call, node, NodeCommand::ShutDown, Duration::ZERO)?;
                 Outcome {
                     pause: Some(SETTLING),
                     ..Outcome::remark(message!("node-is-shutting-down", node = message!("file-node", id = node)))

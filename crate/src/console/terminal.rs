@@ -65,6 +65,9 @@ pub struct TerminalView {
     /// Whether a tool is running.
     pub running: bool,
     state: TerminalState,
+    /// A line has ended with an error since the terminal was cleared. Ctrl-C is none.
+    #[serde(rename = "hasFailed")]
+    has_failed: bool,
     /// `$ ` at the shell, `> ` in a continued command, and the tool's own while one is running.
     pub prompt: String,
     pub lines: Vec<TerminalLine>,
@@ -90,6 +93,7 @@ pub(super) struct Terminal {
     pub job: Option<Job>,
     /// The exit code of the last command.
     pub status: i32,
+    pub has_failed: bool,
     /// The input for a tool that has not booted yet.
     early_input: Option<Vec<ConsoleInput>>,
     /// The lines that run when the job has ended.
@@ -158,7 +162,7 @@ impl Terminal {
     }
 
     pub fn clear(&mut self) {
-        (self.lines, self.is_line_open) = (Arc::default(), false);
+        (self.lines, self.is_line_open, self.has_failed) = Default::default();
     }
 
     pub fn process(&self) -> Option<ProcessId> {
@@ -200,6 +204,7 @@ impl Terminal {
         TerminalView {
             running: self.job.is_some(),
             state,
+            has_failed: self.has_failed,
             prompt: prompt.to_owned(),
             lines: self.lines.iter().map(|line| TerminalLine::clone(line)).collect(),
             editing: self.editing.clone(),

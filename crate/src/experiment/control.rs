@@ -131,6 +131,12 @@ pub enum Control {
         name: String,
         fault: JavaFault,
     },
+    /// A line from a link of a release in which `docker kill` and `docker start` took no time.
+    #[doc(hidden)]
+    ConsoleWithoutDelays {
+        terminal: usize,
+        line: String,
+    },
 }
 
 /// Whose configuration a setting changes.

@@ -186,7 +186,9 @@ impl<'a> Checks<'a> {
                 let applies = *fault == JavaFault::Jitter || self.scenario.programs.lifecycle(client).is_running;
                 ensure(applies, || message!("control-restart-first", name))
             }
-            Control::Console { terminal, line } => check_line(console, *terminal, line),
+            Control::Console { terminal, line } | Control::ConsoleWithoutDelays { terminal, line } => {
+                check_line(console, *terminal, line)
+            }
             Control::Signal { terminal, .. } => check_line(console, *terminal, ""),
         }
     }

@@ -142,9 +142,16 @@ impl Cluster {
             .map_or(Ok(()), Err)
     }
 
-    pub fn command_node(&mut self, node: i32, command: NodeCommand, event: EventId) {
+    /// `delay` is how long the node takes to exit or to boot.
+    pub fn command_node(&mut self, node: i32, command: NodeCommand, delay: Duration, event: EventId) {
         let Some(&process) = self.servers.get(&node) else { return };
         for fault in command.faults(process, self.world.process_ids(), &mut self.isolated) {
+            let fault = match fault {
+                _ if delay == Duration::ZERO => fault,
+                Fault::Kill(process) => Fault::Die { process, dying: delay },
+                Fault::Start { process, .. } => Fault::Start { process, boot: delay },
+                _ => fault,
+            };
             self.inject(fault, event);
         }
     }

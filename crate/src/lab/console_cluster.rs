@@ -42,9 +42,9 @@ impl console::Cluster for Scenario {
         nodes.collect()
     }
 
-    fn command_node(&mut self, node: i32, command: NodeCommand, event: EventId) -> Check {
+    fn command_node(&mut self, node: i32, command: NodeCommand, delay: Duration, event: EventId) -> Check {
         self.cluster.check_node_command(node, command)?;
-        self.cluster.command_node(node, command, event);
+        self.cluster.command_node(node, command, delay, event);
         Ok(())
     }
 

@@ -134,9 +134,15 @@ impl Execution<'_> {
             Control::Transaction { client, command } => {
                 self.scenario.programs.transact(self.scenario.client_named(&client)?, action, command);
             }
-            Control::Node { node, command } => self.scenario.cluster.command_node(node, command, self.event),
+            Control::Node { node, command } => {
+                self.scenario.cluster.command_node(node, command, Duration::ZERO, self.event)
+            }
             Control::Configure { target, key, value } => self.configure(target, key, value)?,
             Control::Console { terminal, line } => self.console.enter_line(self.scenario, terminal, line, self.event),
+            Control::ConsoleWithoutDelays { terminal, line } => {
+                self.console.remove_container_delays();
+                self.carry_out(Control::Console { terminal, line })?;
+            }
             Control::Signal { terminal, signal } => self.console.signal(self.scenario, terminal, signal, self.event),
             Control::RunJava { name, files } => self.run_java(name, files)?,
             Control::AddInstance { name, of } => {

@@ -14,6 +14,7 @@ use self::environment::Environment;
 pub(super) use self::limits::{DynamicLimits, is_listener_limit, shell_limits, sockets_max};
 pub(super) use self::listeners::{advertise_chosen_ports, is_wildcard};
 use super::text;
+use crate::config::is_small_segment;
 use crate::config::properties;
 use crate::config::{BROKER_KEYS, ConfigError, ServerConfig, broker_name_of};
 use crate::node::Address;
@@ -54,7 +55,7 @@ impl std::error::Error for SettingsError {}
 /// What to do about an error, where Kafka's text does not say.
 fn advice(error: &ConfigError) -> Option<String> {
     let ConfigError::Invalid { key, value, .. } = error else { return None };
-    if key == "log.segment.bytes" && value.parse::<i32>().is_ok_and(|bytes| bytes > 0) {
+    if is_small_segment(key, value) {
         return Some(format!(". For smaller segments, set the topic configuration internal.segment.bytes={value}."));
     }
     value.contains(" #").then(|| ". A comment must be on a line of its own.".to_owned())

@@ -144,6 +144,7 @@ pub(crate) struct Inspection<'a> {
     pub files: &'a [Source],
     /// The newest lines since its last start.
     pub output: Vec<(java::Stream, &'a str)>,
+    pub earlier_output: Vec<Vec<(java::Stream, &'a str)>>,
     /// The same of its clients' log.
     pub log: &'a [Arc<ClientLogLine>],
     pub activity: &'a Activity,

@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::{Session, SessionError};
 use crate::experiment::{Expected, Fact, FactKind, Judged, RunMode, Text};
 use crate::history::run::Run;
-use crate::message::Message;
+use crate::message::{Message, message};
 use crate::script::expression::Value;
 use crate::sim::{self, InvariantViolation};
 
@@ -16,7 +16,7 @@ pub struct Checks {
     pub facts: Vec<FactView>,
     /// In the events computed so far; likewise `failures`.
     pub violations: Vec<Violation>,
-    /// The programs that could not continue, or did not finish in time.
+    /// The programs that could not continue, or did not finish in time. In a live run, also the faults that never began.
     pub failures: Vec<Message>,
 }
 
@@ -109,12 +109,18 @@ impl From<Value> for FactValue {
 impl Session {
     pub(crate) fn check_results(&self) -> Result<Checks, SessionError> {
         let run = self.run()?;
-        let (lab, has_ended) = (run.frontier(), run.has_ended());
+        let (lab, has_ended) = match run.is_live() {
+            true => (run.lab(), run.lab().programs().ended()),
+            false => (run.frontier(), run.has_ended()),
+        };
         let (measures, failures) = (lab.programs().measures(), run.failures());
         let is_judged = has_ended && failures.is_empty() && self.journal().is_scripted();
         let report = self.variant().report(lab.report(RunMode::Page, is_judged), measures);
         let facts = lab.experiment().facts.iter().zip(report.facts);
-        let failures = failures.iter().map(|(client, reason)| Message::verbatim(client).with_detail(reason)).collect();
+        let failures = failures.iter().map(|(client, reason)| Message::verbatim(client).with_detail(reason));
+        let is_missed = |index: &usize| is_judged && run.is_live() && !measures.fault_at.contains_key(index);
+        let missed = (0..lab.experiment().faults.len()).filter(is_missed);
+        let failures = failures.chain(missed.map(|index| message!("run-fault-missed", number = index + 1))).collect();
         Ok(Checks {
             facts: facts.map(|(fact, judged)| fact_view(fact, judged, has_ended)).collect(),
             violations: run.story().violations().map(|(us, broken)| violation(run, us, broken)).collect(),

@@ -29,6 +29,8 @@ pub struct JavaProcess {
     pub line: Option<u32>,
     /// Since its last start. Older lines are dropped.
     pub output: Vec<PrintedLine>,
+    /// That of each run which crashed right before.
+    earlier_output: Vec<Vec<PrintedLine>>,
     /// How many sends have succeeded since its last start.
     pub sent: u64,
     threads: Vec<ThreadState>,
@@ -41,7 +43,9 @@ pub struct JavaProcess {
     log: Vec<ClientLogLine>,
     /// What it has done, if it has ended without printing anything.
     summary: Vec<Message>,
-    /// Unsent records, and what the simulator does differently.
+    /// What has gone wrong, whatever its exit status.
+    problems: Vec<Message>,
+    /// What the simulator does differently.
     notices: Vec<Message>,
 }
 
@@ -137,7 +141,7 @@ impl Session {
             waiting_consumers.extend(reads.map(|subscription| WaitingConsumer { subscription, deserializers }));
         }
         let is_silent =
-            matches!(lifecycle.ending, Some(Ending::Exited { .. } | Ending::Killed)) && java.output.is_empty();
+            matches!(lifecycle.ending, Some(Ending::Exited { .. } | Ending::Killed)) && java.output.is_empty() && java.earlier_output.iter().all(Vec::is_empty);
         Ok(Some(JavaProcess {
             will_restart: lifecycle.ending.is_some() && (programs.is_scripted(index) || later.any(starts_it)),
             files: java.files.to_vec(),
@@ -150,6 +154,11 @@ impl Session {
             },
             line: programs.line_of(index).map(|line| line + 1),
             output: java.output.into_iter().map(printed).collect(),
+            earlier_output: java
+                .earlier_output
+                .into_iter()
+                .map(|lines| lines.into_iter().map(printed).collect())
+                .collect(),
             sent: java.activity.sent,
             threads: java.threads,
             clock_us,
@@ -157,6 +166,7 @@ impl Session {
             waiting_consumers,
             log: java.log.iter().map(|line| ClientLogLine::clone(line)).collect(),
             summary: if is_silent { summary(java.activity, &observer) } else { Vec::new() },
+            problems: java.activity.problems(),
             notices: java.activity.notices(),
         }))
     }

@@ -8,12 +8,15 @@ use wasm_bindgen::prelude::*;
 use super::{Knobs, Result, to_js};
 use crate::commands::explanation::explain;
 use crate::commands::grade::{Grade, Submission};
-use crate::commands::java_run::{Conclusion, JavaOptions, JavaRun, check_arguments, compile_files, is_java_file};
+use crate::commands::java_run::{
+    Conclusion, JavaOptions, JavaRun, check_arguments, client_listings, compile_files, is_java_file,
+};
 use crate::commands::listing::{Listing, default_entry, is_path};
 use crate::commands::new_lesson::NewLesson;
 use crate::commands::output::{ExitStatus, Output};
 use crate::commands::report::{self, RunOptions};
 use crate::commands::topic_option::parse_topic;
+use crate::experiment::java::ClientListing;
 use crate::experiment::reader::{Catalog, ReadError};
 use crate::experiment::{Lesson, Variant};
 use crate::java::Stream;
@@ -71,9 +74,29 @@ impl JavaCommand {
         let topics = topics.collect::<std::result::Result<_, _>>()?;
         let until = self.until_us.map(|us| Duration::from_us(us as u64));
         let options = JavaOptions::simulated(self.brokers, topics, seed, until, language);
-        let joined = |errors: Vec<ReadError>| Message::joined(errors.iter().map(Argument::to_message).collect(), "\n");
         JavaRun::new(compile_files(&self.files, &self.args).map_err(joined)?, options)
     }
+}
+
+fn joined(errors: Vec<ReadError>) -> Message {
+    Message::joined(errors.iter().map(Argument::to_message).collect(), "\n")
+}
+
+/// The path and text of each.
+#[derive(Deserialize, Tsify)]
+pub struct ListingFiles(Vec<(String, String)>);
+
+#[derive(serde::Serialize, Tsify)]
+pub struct FileListings {
+    listings: Vec<ClientListing>,
+    notes: Vec<Message>,
+}
+
+/// Compiles the Java files that follow an experiment on a command line.
+#[wasm_bindgen(js_name = fileListings)]
+pub fn file_listings(files: Ts<ListingFiles>) -> Result<Ts<FileListings>> {
+    let (listings, notes) = client_listings(compile_files(&files.to_rust()?.0, &[]).map_err(joined)?)?;
+    to_js(FileListings { listings, notes })
 }
 
 #[wasm_bindgen(js_name = isJavaFile)]

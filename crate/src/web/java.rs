@@ -6,7 +6,7 @@ use wasm_bindgen::prelude::*;
 
 use super::{Result, Session, to_js};
 use crate::experiment::Lesson;
-use crate::experiment::java::jvm_files;
+use crate::experiment::java::{ClientListing, jvm_files};
 use crate::java::Source;
 use crate::ordered::BTreeMap;
 use crate::session::{FoundStop, JavaProcess, StopQuery};
@@ -36,6 +36,29 @@ pub fn jvm_files_of(sources: Ts<JavaSources>) -> Result<Ts<JavaSources>> {
 #[wasm_bindgen(js_name = completeJava)]
 pub fn complete_java(sources: Ts<JavaSources>, offset: usize) -> Result<Ts<JavaCompletions>> {
     to_js(JavaCompletions::at(sources.to_rust()?.0, offset))
+}
+
+#[derive(Deserialize, Tsify)]
+pub struct ClientListings(Vec<ClientListing>);
+
+/// A compiled lesson in which these clients have these programs.
+#[wasm_bindgen(js_name = withListings)]
+pub fn with_listings(compiled: &[u8], listings: Ts<ClientListings>) -> Result<Vec<u8>> {
+    Ok(Lesson::from_bytes(compiled)?.with_listings(&listings.to_rust()?.0)?.to_bytes())
+}
+
+/// The knobs that change the program of one of these clients.
+#[wasm_bindgen(js_name = programKnobs)]
+pub fn program_knobs(compiled: &[u8], clients: Vec<String>) -> Result<Vec<String>> {
+    let lesson = Lesson::from_bytes(compiled)?;
+    let programs = |knob: &String, value: &String| {
+        let variant = lesson.variant(&BTreeMap::from([(knob.clone(), value.clone())])).ok()?;
+        Some(Vec::from_iter(clients.iter().map(|client| Some(&variant.experiment.program_of(client)?.lines))))
+    };
+    let knobs = lesson.knobs.iter().filter(|knob| {
+        knob.values.iter().any(|other| programs(&knob.name, &other.value) != programs(&knob.name, &knob.default))
+    });
+    Ok(knobs.map(|knob| knob.name.clone()).collect())
 }
 
 /// Whether the class library must be loaded before this lesson is run.

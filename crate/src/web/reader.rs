@@ -10,10 +10,10 @@ use crate::experiment::reader::editor::{self, Diagnostic, Vocabulary};
 use crate::message::{Argument, Message};
 
 /// Compiles the text of an `experiment.toml` to the bytes that the engine opens. Throws all of its errors, each as a
-/// line `file:line:column: message`.
+/// line `file:line:column: message`. The `listed` clients get their programs from `withListings`.
 #[wasm_bindgen]
-pub fn compile(name: &str, file: &str, text: &str) -> Result<Vec<u8>> {
-    let lesson = reader::check_lesson(name, file, text, None);
+pub fn compile(name: &str, file: &str, text: &str, listed: Option<Vec<String>>) -> Result<Vec<u8>> {
+    let lesson = reader::check_lesson(name, file, text, None, &listed.unwrap_or_default());
     Ok(lesson.map_err(|errors| Message::joined(errors.iter().map(Argument::to_message).collect(), "\n"))?.to_bytes())
 }
 

@@ -17,7 +17,7 @@ export interface Sample {
 
 /** A block, after the start of its <step-command> and its hidden set-up, if it has them. */
 const BLOCK =
-  /^(?:<step-command for="(.+)">\s+)?(?:<div data-step-setup hidden>\s+```java\n([^]*?)^```\s+<\/div>\s+)?```(\w*).*\n([^]*?)^```$/gm;
+  /^(?:<step-command for="([^"]+)".*>\s+)?(?:<div data-step-setup hidden>\s+```java\n([^]*?)^```\s+<\/div>\s+)?```(\w*).*\n([^]*?)^```$/gm;
 
 /** Without the shell comments, which are translated. */
 const samplesIn = (page: string, markdown: string): Sample[] =>

@@ -51,9 +51,7 @@ export function readPages(sources: Sources): { pages: Page[]; sections: Record<s
 }
 
 function chapter(link: Link, text: string, sources: Sources): Text {
-  // A playground takes a whole window, so it cannot be in view together with a block that runs on it.
-  const withPictures = text.replaceAll(/<step-command\b/g, "$& data-picture");
-  const html = labelProseTables(highlightBlocks(withPictures), sources.language).replace(
+  const html = labelProseTables(highlightBlocks(text), sources.language).replace(
     /<step-lab (?!hidden)[^>]*experiment="([^"]+)".*?<\/step-lab>/gs,
     (lab, name: string) =>
       lab + (lab.includes('mode="playground"') ? onPaper(name, sources) : lessonLink(name, "../../", sources)),

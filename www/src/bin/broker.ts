@@ -2,7 +2,7 @@
 
 import { COMMANDS_HELP, serveCommands } from "./broker-commands.js";
 import { clusterOptions, listenOptions, listeningCluster } from "./cluster-options.js";
-import { type Command, UsageError, needsNative } from "./command.js";
+import { type Command, UsageError, NeedsNative } from "./command.js";
 import { interrupted } from "./interrupted.js";
 import { parse } from "./options.js";
 
@@ -32,7 +32,7 @@ ${COMMANDS_HELP.map((line) => `  ${line}`).join("\n")}`,
 };
 
 export function brokerOptions(args: string[]) {
-  const { values } = parse("broker", args, (file) => needsNative(`Reading the properties file \`${file}\``));
+  const { values } = parse("broker", args, (file) => new NeedsNative(`Reading the properties file \`${file}\``));
   const { brokers, topics, config } = clusterOptions(values);
   if (values["memory-limit"] !== undefined) config["steplog.memory.max.bytes"] = bytesOf(values["memory-limit"]);
   return {

@@ -6,6 +6,7 @@ import { firstPort } from "../cluster/arguments.js";
 import { LocalizedError, messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
 import { type CommandMessages, commandMessages } from "./messages.js";
+import { NATIVE_PACKAGE, ownVersion } from "./native.js";
 
 export interface Command {
   /** Ends its line of usage, after the arguments from the table of options. */
@@ -26,14 +27,29 @@ export class UsageError extends LocalizedError {
   }
 }
 
+/** For a call that throws only because of the user's input. */
+export function asUsage<T>(call: () => T): T {
+  try {
+    return call();
+  } catch (cause) {
+    throw new UsageError((_, language) => messageOf(cause, language), { cause });
+  }
+}
+
 /** The request is valid, but this run mode does not support it. Exit code 3. */
 export class UnsupportedError extends UsageError {
   override readonly exitCode = 3;
 }
 
-export function needsNative(what: string): UnsupportedError {
-  return new UnsupportedError((say) => `${say.needsNative(what)}\n${say.installNative}`);
+/** The whole command goes to the native binary, if that is installed. */
+export class NeedsNative extends UnsupportedError {
+  constructor(what: string) {
+    super((say) => `${say.needsNative(what)}\n${installNative(say)}`);
+  }
 }
+
+export const installNative = (say: CommandMessages): string =>
+  say.installNative(`${NATIVE_PACKAGE}-${ownVersion()}.tgz`);
 
 export function didYouMean(typed: string, names: readonly string[], say = commandMessages.en): string {
   const nearest = closest(typed, names);

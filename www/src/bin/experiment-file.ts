@@ -1,4 +1,4 @@
-// Reads an experiment file or a Java file, as the native command does.
+// Reads an experiment file, a Java file or a chapter, as the native command does.
 
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, parse, resolve } from "node:path";
@@ -9,6 +9,8 @@ import { UsageError } from "./command.js";
 import { type CommandMessages, commandMessages } from "./messages.js";
 
 const FILE_MIB_MAX = 4;
+
+export const isChapter = (path: string): boolean => /\.(md|markdown)$/i.test(path);
 
 /** A directory stands for its experiment.toml. */
 export function fileAt(path: string): string {

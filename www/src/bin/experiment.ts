@@ -11,7 +11,7 @@ import { messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
 import { packagedSite } from "../report/packaged-site.js";
 import type { Catalog } from "../site/catalog.js";
-import { UsageError, didYouMean, pairs, seedOf } from "./command.js";
+import { UsageError, asUsage, didYouMean, pairs, seedOf } from "./command.js";
 import { experimentName, fileAt, readExperiment } from "./experiment-file.js";
 import { commandMessages } from "./messages.js";
 
@@ -26,8 +26,12 @@ export function readCatalog(): Catalog {
   return JSON.parse(readFileSync(join(packagedSite, "experiments/index.json"), "utf8")) as Catalog;
 }
 
+let hasJavaLibrary = false;
+
 /** Call `loadEngine` first. */
 export function loadJava(): void {
+  if (hasJavaLibrary) return;
+  hasJavaLibrary = true;
   const library = gunzipSync(readFileSync(join(packagedSite, JAVA_LIBRARY)));
   engine.setJavaLibrary(JSON.parse(library.toString()) as engine.JavaLibrary);
 }
@@ -49,14 +53,22 @@ export function openExperiment(nameOrPath: string, options: { knob?: string[]; s
   }
 }
 
+function bind(compiled: Uint8Array, listings: engine.ClientListing[]): Uint8Array {
+  return listings.length > 0 ? asUsage(() => engine.withListings(compiled, listings)) : compiled;
+}
+
 /** Also loads the engine. */
-export function loadExperiment(given: string, language: Language = "en"): Omit<Experiment, "session"> {
+export function loadExperiment(
+  given: string,
+  language: Language = "en",
+  listings: engine.ClientListing[] = [],
+): Omit<Experiment, "session"> {
   loadEngine();
   const names = readCatalog().experiments.map(({ name }) => name);
   if (names.includes(given)) {
     const compiled = readFileSync(join(packagedSite, "experiments", `${given}.bin`));
     if (engine.hasJava(compiled)) loadJava();
-    return { compiled };
+    return { compiled: bind(compiled, listings) };
   }
   if (!/[/\\.]/.test(given) && !existsSync(given)) {
     const lacksExtension = existsSync(`${given}.toml`);
@@ -64,20 +76,29 @@ export function loadExperiment(given: string, language: Language = "en"): Omit<E
       say.noSuchExperiment(given, lacksExtension ? say.didYouMean(`./${given}.toml`) : didYouMean(given, names, say)),
     );
   }
-  return compileFile(fileAt(given), language);
+  return compileFile(fileAt(given), language, listings);
 }
 
 /** Throws all of the file's errors, and prints its warnings in `language`. Call `loadEngine` first. */
-export function compileFile(file: string, language: Language): { compiled: Uint8Array; toml: string } {
-  const toml = readExperiment(file);
+export function compileFile(
+  file: string,
+  language: Language,
+  listings: engine.ClientListing[] = [],
+  toml = readExperiment(file),
+): { compiled: Uint8Array; toml: string } {
   if (mayHaveJava(toml)) loadJava();
   try {
-    const compiled = engine.compile(experimentName(file), file, toml);
+    const compiled = engine.compile(
+      experimentName(file),
+      file,
+      toml,
+      listings.map(({ client }) => client),
+    );
     for (const warning of engine.warnings(compiled))
       console.error(`steplog: ${commandMessages[language].warning(warning[language])}`);
-    return { compiled, toml };
+    return { compiled: bind(compiled, listings), toml };
   } catch (error) {
-    const count = engine.diagnose(toml).filter(({ isWarning }) => !isWarning).length;
+    const count = listings.length > 0 ? 0 : engine.diagnose(toml).filter(({ isWarning }) => !isWarning).length;
     throw new UsageError((say, lang) => (count > 1 ? `${say.errorCount(count, file)}\n` : "") + messageOf(error, lang));
   }
 }

@@ -1,5 +1,6 @@
-// `steplog html`: writes the site, or one lab, as a single HTML file.
+// `steplog html`: writes the site, one lab or a chapter as a single HTML file.
 
+import { existsSync, readFileSync } from "node:fs";
 import { extname } from "node:path";
 
 import { escapeAttribute } from "../escape-html.js";
@@ -8,29 +9,41 @@ import { readPackagedSite } from "../report/packaged-site.js";
 import { embedPage, readText, singleFile } from "../report/single-file.js";
 import { isPlayground } from "../site/location.js";
 import { type Command, UsageError, oneOf } from "./command.js";
+import { isChapter } from "./experiment-file.js";
 import { type Experiment, openExperiment } from "./experiment.js";
 import { parse } from "./options.js";
-import { writeOutput } from "./output.js";
+import { GENERATOR, writeOutput } from "./output.js";
 
 export const html: Command = {
   usageSuffix: "--output <OUT.html>",
+  notes:
+    "Without --output, CHAPTER.md is written to CHAPTER.html, unless that is a file which steplog has not written.",
 
   async execute(args) {
     const { given, values, positionals } = parse("html", args);
     const [name] = positionals;
-    const { output, ...labOptions } = given;
+    const { output = name && isChapter(name) ? name.replace(/\.\w+$/, ".html") : undefined, ...labOptions } = given;
     const { playground = false } = labOptions;
     if (output === undefined) throw new UsageError("expected the file to write, e.g. -o lab.html");
     // Also keeps swapped arguments from overwriting the experiment.
     if (!/^\.html?$/i.test(extname(output))) throw new UsageError(`--output ${output}: the name must end in .html`);
+    if (given.output === undefined && existsSync(output) && !readFileSync(output).includes(GENERATOR))
+      throw new UsageError(`${output} exists, and is not a chapter's page. Name the file to write with -o`);
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     const [labOption] = Object.keys(labOptions);
     if (name === undefined && labOption) throw new UsageError(`--${labOption} needs an experiment's name or file`);
 
+    if (name !== undefined && isChapter(name)) {
+      const other = Object.keys(labOptions).find((option) => option !== "lang");
+      if (other) throw new UsageError((say) => say.conflict(`--${other}`, name));
+    }
+
     const page =
       name === undefined
         ? readText(readPackagedSite, "index.html")
-        : labPage(openExperiment(name, values), lang, playground);
+        : isChapter(name)
+          ? (await import("./chapter/page.js")).chapterPage(name, given.lang === undefined ? undefined : lang)
+          : labPage(openExperiment(name, values), lang, playground);
     const file = await singleFile(readPackagedSite, await page);
     writeOutput(output, Buffer.from(await file.arrayBuffer()));
     return 0;

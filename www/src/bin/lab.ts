@@ -1,4 +1,4 @@
-// `steplog lab`: serves the site on loopback. It has the routes of the native server (crate/src/native/lab), but no real runs.
+// `steplog lab`: serves the site or a chapter on loopback. It has the routes of the native server (crate/src/native/lab), but no real runs.
 
 import { existsSync, statSync, watchFile } from "node:fs";
 import { basename, join } from "node:path";
@@ -8,7 +8,8 @@ import { messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
 import { packagedSite } from "../report/packaged-site.js";
 import { clusterOptions, listenOptions, listeningCluster } from "./cluster-options.js";
-import { type Command, UsageError, needsNative, oneOf, portOf } from "./command.js";
+import { type Command, UsageError, NeedsNative, oneOf, portOf } from "./command.js";
+import { isChapter } from "./experiment-file.js";
 import { compileFile } from "./experiment.js";
 import { interrupted } from "./interrupted.js";
 import { LIVE_BROKERS, LIVE_NOTICE, type Live, liveView } from "./live.js";
@@ -23,12 +24,18 @@ export const lab: Command = {
   notes: `It prints the URL to open, and with --listen then \`ready HOST:PORT,…\`. Ctrl-C stops it.`,
 
   async execute(args) {
-    const { values } = parse(
+    // With a chapter, --watch needs no value.
+    const named = args.find((arg) => isChapter(arg) && !arg.startsWith("-"));
+    const { given, values, positionals } = parse(
       "lab",
-      args,
-      (file) => new UsageError(`unexpected argument \`${file}\`. To show an experiment file, use --watch ${file}`),
+      args.map((arg) => (named && arg === "--watch" ? `--watch=${named}` : arg)),
     );
     const { watch, listen, site = packagedSite } = values;
+    const [file = watch && isChapter(watch) ? watch : undefined] = positionals;
+    if (file !== undefined && !isChapter(file))
+      throw new UsageError(`unexpected argument \`${file}\`. To show an experiment file, use --watch ${file}`);
+    const other = file && ["listen", "site"].find((option) => option in given);
+    if (other) throw new UsageError((say) => say.conflict(`--${other}`, file));
     const port = portOf(values.port);
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     if (!existsSync(join(site, "index.html"))) throw new UsageError(`--site ${site}: it has no index.html`);
@@ -37,8 +44,15 @@ export const lab: Command = {
     const isOurSite = existsSync(join(site, "embed.html"));
     if (listen !== undefined && !isOurSite) throw new UsageError(`--site ${site}: --listen needs its embed.html`);
 
+    const chapter =
+      file &&
+      (await import("./chapter/page.js")).chapterRoutes(
+        file,
+        given.lang === undefined ? undefined : lang,
+        watch !== undefined,
+      );
     const live = listen === undefined ? undefined : await startBrokers(listen, values);
-    const server = await serve(site, port, routesOf(watch, live)).catch(async (error: unknown) => {
+    const server = await serve(site, port, chapter || routesOf(watch, live)).catch(async (error: unknown) => {
       await live?.cluster.close();
       throw new Error(`cannot listen on port ${port}: ${messageOf(error)}. Choose another with --port.`);
     });
@@ -48,9 +62,9 @@ export const lab: Command = {
         ? (live?.page ?? "?experiment=playground")
         : `embed.html?src=${WATCHED}&watch=${encodeURIComponent(basename(watch))}`;
     if (live) console.error(LIVE_NOTICE);
-    console.log(server.url + (isOurSite ? page + (lang === "zh" ? "&lang=zh" : "") : ""));
+    console.log(server.url + (isOurSite && !chapter ? page + (lang === "zh" ? "&lang=zh" : "") : ""));
     if (live) console.log(`ready ${live.cluster.addresses.join(",")}`);
-    if (watch !== undefined) printErrorsOf(watch, lang);
+    if (watch !== undefined && !chapter) printErrorsOf(watch, lang);
     await stopped;
     server.close();
     await live?.cluster.close();
@@ -71,7 +85,7 @@ async function startBrokers(
 function routesOf(watch: string | undefined, live: Live | undefined): Routes {
   return (path, request) => {
     const { method } = request;
-    if (method === "POST" && path === "api/run") return { status: 501, body: needsNative("A real run").message };
+    if (method === "POST" && path === "api/run") return { status: 501, body: new NeedsNative("A real run").message };
     const reads = method === "GET" || method === "HEAD";
     return reads && path === WATCHED && watch !== undefined ? read(watch, TEXT) : live?.routes(path, request);
   };

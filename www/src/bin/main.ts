@@ -1,13 +1,13 @@
 #!/usr/bin/env node
 // The npm package's `steplog` command. It runs the wasm engine, and has the native command's exit codes.
 
-import { readFileSync } from "node:fs";
-
 import TABLE from "../../../crate/src/commands/commands.json";
 import { messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
 import { broker } from "./broker.js";
-import { type Command, UsageError, didYouMean, needsNative } from "./command.js";
+import { check } from "./check.js";
+import { type Command, UsageError, didYouMean, NeedsNative, installNative } from "./command.js";
+import { isChapter } from "./experiment-file.js";
 import { explain } from "./explain.js";
 import { exportCommand } from "./export.js";
 import { grade } from "./grade.js";
@@ -16,6 +16,7 @@ import { html } from "./html.js";
 import { lab } from "./lab.js";
 import { list } from "./list.js";
 import { commandMessages } from "./messages.js";
+import { nativeBinary, ownVersion, runNative } from "./native.js";
 import { newCommand } from "./new.js";
 import type { CommandName } from "./options.js";
 import { run } from "./run.js";
@@ -23,6 +24,7 @@ import { sweep } from "./sweep/sweep.js";
 
 const HANDLERS: Record<CommandName, Command> = {
   broker,
+  check,
   explain,
   export: exportCommand,
   grade,
@@ -51,7 +53,8 @@ Options:
   -V, --version  Print version
 
 The native binary also keeps data in files, runs real processes, and has Kafka's command-line tools.
-${commandMessages.en.installNative}`;
+Once it is installed, this command has those too.
+${installNative(commandMessages.en)}`;
 
 const isHelp = (arg: string): boolean => arg === "--help" || arg === "-h";
 
@@ -64,7 +67,7 @@ function print(text: string): number {
 function unavailable(given: string): UsageError {
   const bare = given.replace(/^(.*[/\\])?(kafka-)?|\.(sh|bat)$/g, "");
   if (TABLE.some(({ name, builds }) => name === bare && !builds.includes("npm")))
-    return needsNative(`\`steplog ${given}\``);
+    return new NeedsNative(`\`steplog ${given}\``);
   const names = COMMANDS.map(({ name }) => name);
   return new UsageError(`unknown command \`${given}\`${didYouMean(given, names)}. See --help.`);
 }
@@ -84,11 +87,7 @@ async function main([name, ...args]: string[]): Promise<number> {
   if (name === undefined) throw new UsageError(`expected a command\n\n${HELP}`);
   if (name === "help" || isHelp(name))
     return args[0] && !args[0].startsWith("-") ? main([args[0], "--help"]) : print(HELP);
-  if (name === "--version" || name === "-V") {
-    // The bundle is in dist.
-    const manifest = readFileSync(new URL("../package.json", import.meta.url), "utf8");
-    return print(`steplog ${(JSON.parse(manifest) as { version: string }).version}`);
-  }
+  if (name === "--version" || name === "-V") return print(`steplog ${ownVersion()}`);
   const command = COMMANDS.find((known) => known.name === name);
   if (!command) throw unavailable(name);
   const handler = HANDLERS[command.name];
@@ -97,8 +96,17 @@ async function main([name, ...args]: string[]): Promise<number> {
     : handler.execute(args);
 }
 
+async function handOver(error: unknown): Promise<number> {
+  const [binary, args] = [error instanceof NeedsNative && nativeBinary(), process.argv.slice(2)];
+  if (!binary) throw error;
+  if (args[0] !== "run" || !args.some(isChapter)) return runNative(binary, args);
+  return (await import("./chapter/run.js")).withJavaFiles(args, languageOfErrors(args), (args) =>
+    runNative(binary, args),
+  );
+}
+
 try {
-  process.exitCode = await main(process.argv.slice(2));
+  process.exitCode = await main(process.argv.slice(2)).catch(handOver);
 } catch (error) {
   console.error(`steplog: ${messageOf(error, languageOfErrors(ownOf(process.argv.slice(2))))}`);
   process.exitCode = error instanceof UsageError ? error.exitCode : 1;

@@ -2,8 +2,9 @@
 
 const en = {
   didYouMean: (name: string) => ` (did you mean \`${name}\`?)`,
-  installNative:
-    "Install it with Rust: `cargo install --locked --path CHECKOUT`, where CHECKOUT is a clone of steplog's repository.",
+  installNative: (file: string) =>
+    `Download ${file} from this version's release, and add it with \`npm install ./${file}\`. ` +
+    "Or build it with `cargo install --locked --path CHECKOUT`, in a clone of steplog's repository.",
   needsNative: (what: string) => `${what} needs the native steplog binary; this is the npm package.`,
   unknownOption: (option: string, hint: string) => `unknown option ${option}${hint}. See --help.`,
   forJavaFiles: (option: string) =>
@@ -24,7 +25,7 @@ const en = {
   unreadable: (file: string, why: string) => `cannot read ${file}: ${why}`,
   noSuchFile: "no such file",
   notRegularFile: "it is not a regular file",
-  tooLarge: (mebibytes: number) => `an experiment file can have at most ${mebibytes} MiB`,
+  tooLarge: (mebibytes: number) => `a file can have at most ${mebibytes} MiB`,
   notUtf8: "it is not valid UTF-8: save it as UTF-8",
   readAsGbk: (file: string) => `${file} is not valid UTF-8, and was read as GBK`,
   errorCount: (count: number, file: string) => `${count} errors in ${file}`,
@@ -36,7 +37,9 @@ export type CommandMessages = typeof en;
 
 const zh: CommandMessages = {
   didYouMean: (name) => `（是不是 \`${name}\`？）`,
-  installNative: "请用 Rust 安装：`cargo install --locked --path CHECKOUT`，其中 CHECKOUT 是 steplog 仓库的克隆目录。",
+  installNative: (file) =>
+    `请从本版本的发布页下载 ${file}，再执行 \`npm install ./${file}\`。` +
+    "也可以克隆 steplog 仓库，用 `cargo install --locked --path CHECKOUT` 编译。",
   needsNative: (what) => `${what} 需要原生的 steplog 程序，当前运行的是 npm 包。`,
   unknownOption: (option, hint) => `未知的选项 ${option}${hint}`,
   forJavaFiles: (option) => `${option} 只适用于 Java 文件。实验的节点和 topic 在实验文件中声明`,
@@ -55,7 +58,7 @@ const zh: CommandMessages = {
   unreadable: (file, why) => `无法读取 ${file}：${why}`,
   noSuchFile: "文件不存在",
   notRegularFile: "它不是普通文件",
-  tooLarge: (mebibytes) => `实验文件最大 ${mebibytes} MiB`,
+  tooLarge: (mebibytes) => `文件最大 ${mebibytes} MiB`,
   notUtf8: "文件不是有效的 UTF-8：请另存为 UTF-8",
   readAsGbk: (file) => `${file} 不是有效的 UTF-8，已按 GBK 读取`,
   errorCount: (count, file) => `${file} 中有 ${count} 个错误`,

@@ -3,7 +3,7 @@
 import { parseArgs } from "node:util";
 
 import TABLE from "../../../crate/src/commands/options.json";
-import { UsageError, didYouMean, needsNative } from "./command.js";
+import { UsageError, didYouMean, NeedsNative } from "./command.js";
 
 export interface Entry {
   name: string;
@@ -95,7 +95,7 @@ function read(args: string[], entries: Entry[]): { values: object; positionals: 
       const known = entries.filter(isInNpm).map((option) => `--${option.name}`);
       throw new UsageError((say) => say.unknownOption(rawName, didYouMean(rawName, known, say)));
     }
-    if (!isInNpm(entry)) throw needsNative(rawName);
+    if (!isInNpm(entry)) throw new NeedsNative(rawName);
     if (!entry.value && value !== undefined) throw new UsageError((say) => say.takesNoValue(rawName));
     if (entry.value && (value === undefined || (!inlineValue && /^-./s.test(value))))
       throw new UsageError((say) => say.missingValue(`--${name}`));

@@ -23,3 +23,10 @@ export function writeOutput(path: string, content: string | Buffer): void {
   const bytes = Buffer.byteLength(content);
   console.error(`Wrote ${path} (${bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} KB` : `${(bytes / 1e6).toFixed(1)} MB`})`);
 }
+
+/** Without the control characters with which a user's text could drive the terminal. */
+export const printable = (text: string): string =>
+  text.replace(/[^\P{Cc}\n\t]/gu, (control) => `\\u{${control.charCodeAt(0).toString(16)}}`);
+
+/** Marks a chapter's page, which `steplog html` may replace without being told to. */
+export const GENERATOR = '<meta name="generator" content="steplog">';

@@ -2,14 +2,13 @@
 
 import { statSync, writeSync } from "node:fs";
 
-import { checkJavaArguments, isJavaFile, runJavaCommand } from "../../pkg/steplog.js";
+import { type ClientListing, checkJavaArguments, fileListings, isJavaFile, runJavaCommand } from "../../pkg/steplog.js";
 import { loadEngine } from "../engine/node.js";
-import { messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
-import { UsageError } from "./command.js";
+import { asUsage } from "./command.js";
 import { readJava } from "./experiment-file.js";
 import { loadJava } from "./experiment.js";
-import { printOutput } from "./output.js";
+import { printOutput, printable } from "./output.js";
 
 export interface JavaOptions {
   brokers: number;
@@ -22,20 +21,27 @@ export interface JavaOptions {
   others: string[];
 }
 
-export function hasJavaFile(paths: string[]): boolean {
+export function isJava(path: string): boolean {
   loadEngine();
-  return paths.some((path) => isJavaFile(path, statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false));
+  return isJavaFile(path, statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false);
+}
+
+function readFiles(paths: string[], language: Language): [string, string][] {
+  loadJava();
+  return paths.map((path) => [path, readJava(path, language)]);
 }
 
 export function runJava(paths: string[], { seed, lang, others, ...cluster }: JavaOptions): number {
-  try {
-    checkJavaArguments(paths, others);
-  } catch (error) {
-    throw new UsageError((_, language) => messageOf(error, language));
-  }
-  loadJava();
-  const files = paths.map((path): [string, string] => [path, readJava(path, lang)]);
-  return printOutput(runJavaCommand({ files, ...cluster }, seed, lang, print));
+  asUsage(() => checkJavaArguments(paths, others));
+  return printOutput(runJavaCommand({ files: readFiles(paths, lang), ...cluster }, seed, lang, print));
+}
+
+/** For the Java files that follow an experiment. */
+export function listingsIn(paths: string[], language: Language): ClientListing[] {
+  if (paths.length === 0) return [];
+  const { listings, notes } = asUsage(() => fileListings(readFiles(paths, language)));
+  for (const note of notes) console.error(`steplog: ${printable(note[language])}`);
+  return listings;
 }
 
 /** The engine blocks the event loop, so a stream would hold all output until the end. It ignores a closed pipe. */

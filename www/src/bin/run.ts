@@ -2,15 +2,18 @@
 
 import { runCommand } from "../../pkg/steplog.js";
 import { type Command, UsageError, integer, oneOf, seedOf } from "./command.js";
+import { isChapter } from "./experiment-file.js";
 import { knobsOf, loadExperiment } from "./experiment.js";
 import { parse } from "./options.js";
 import { printOutput } from "./output.js";
-import { hasJavaFile, runJava } from "./run-java.js";
+import { isJava, listingsIn, runJava } from "./run-java.js";
 
 const UNIT_US: Record<string, number> = { us: 1, ms: 1e3, s: 1e6, min: 60e6, h: 3600e6 };
 
 export const run: Command = {
-  notes: `Exit status:
+  notes: `After an experiment, CHAPTER.md gives the listings that are its clients.
+
+Exit status:
   0  every structural fact holds
   1  a fact does not hold, or a program failed or reached the time limit
   2  the command line or the file is invalid
@@ -25,7 +28,7 @@ A Java program exits with its own status, or with 0 if it gets Ctrl-C at --until
     const [knobs, seed] = [knobsOf(values.knob), seedOf(values.seed)];
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     const given = (options: string[]): string[] => options.flatMap((option) => (option in values ? `--${option}` : []));
-    if (hasJavaFile(positionals)) {
+    if (isJava(positionals[0] ?? "")) {
       const others = given(["knob", "full", "json", "time-limit"]);
       return runJava(positionals, {
         brokers: integer("--brokers", brokers, 0, 2 ** 31),
@@ -37,11 +40,14 @@ A Java program exits with its own status, or with 0 if it gets Ctrl-C at --until
         others,
       });
     }
-    const [[name, extra], [forJava]] = [positionals, given(["brokers", "topic", "arg"])];
+    const [[name, ...files], [forJava]] = [positionals, given(["brokers", "topic", "arg"])];
+    if (positionals.some(isChapter))
+      return (await import("./chapter/run.js")).withJavaFiles(args, lang, (args) => run.execute(args));
+    const extra = files.find((path) => !isJava(path));
     if (extra !== undefined) throw new UsageError((say) => say.unexpectedArgument(extra));
     if (name === undefined) throw new UsageError((say) => say.expectedExperiment("steplog run hello"));
     if (forJava !== undefined) throw new UsageError((say) => say.forJavaFiles(forJava));
-    const { compiled } = loadExperiment(name, lang);
+    const { compiled } = loadExperiment(name, lang, listingsIn(files, lang));
     return printOutput(runCommand(compiled, knobs, seed, untilUs, timeLimitUs, full, json, lang));
   },
 };

@@ -1,7 +1,7 @@
 // Loads the wasm modules and their bindings on demand. Their types are generated from Rust.
 
 import codecsFile from "../../pkg/codecs_bg.wasm?url";
-import type { Directory, JavaLibrary, Session } from "../../pkg/steplog.js";
+import type { ClientListing, Directory, JavaLibrary, Session } from "../../pkg/steplog.js";
 import engineFile from "../../pkg/steplog_bg.wasm?url";
 import { loadShares } from "../views/cluster/load-shares.js";
 import { JAVA_LIBRARY, mayHaveJava } from "./java-library.js";
@@ -73,8 +73,21 @@ export async function emptyDirectory(): Promise<Directory> {
 }
 
 /** Compiles the text of an experiment file. Throws `file:line:column: message`. */
-export async function compile(name: string, file: string, text: string): Promise<Uint8Array> {
-  return (await (mayHaveJava(text) ? loadJava() : loadEngine())).compile(name, file, text);
+export async function compile(
+  name: string,
+  file: string,
+  text: string,
+  listings: ClientListing[] = [],
+): Promise<Uint8Array> {
+  const [engine, clients] = [
+    await (mayHaveJava(text) ? loadJava() : loadEngine()),
+    listings.map(({ client }) => client),
+  ];
+  return withListings(engine.compile(name, file, text, clients), listings);
+}
+
+export async function withListings(compiled: Uint8Array, listings: ClientListing[] = []): Promise<Uint8Array> {
+  return listings.length > 0 ? (await loadJava()).withListings(compiled, listings) : compiled;
 }
 
 export async function openSession(

@@ -5,7 +5,8 @@ import { openSession, type LessonInfo, type MarkView, type Session } from "../en
 import { applyLink, type Link } from "../lab/link.js";
 import type { Destination } from "../lab/run-state.js";
 import { Run } from "../lab/run.js";
-import { parseKnobs, parseSeed, type Source } from "../lab/source.js";
+import { parseKnobs, parseSeed } from "../lab/attributes.js";
+import { type Source } from "../lab/source.js";
 import { exportMessages } from "../messages/export.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";

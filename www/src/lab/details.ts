@@ -15,11 +15,11 @@ import { batchBytes } from "../views/record/batch-bytes.js";
 import { recordDetails } from "../views/record/record-details.js";
 import "../views/settings/settings-form.js";
 import { whyQuery } from "../views/why/why-query.js";
+import type { TextFile } from "../chapter/listing-files.js";
 import { history } from "./branches.js";
 import { raises, type Details } from "./commands.js";
 import { fullSizeLink } from "./controls.js";
 import type { ShownRun } from "./run-state.js";
-import { knobsOf } from "./storyboards.js";
 
 export class DetailsView {
   readonly details: Details;
@@ -29,6 +29,7 @@ export class DetailsView {
   readonly #shared: Subject | undefined;
   /** Read once: following a link of the chain moves back in time, and must not shorten the chain. */
   #why: Why | undefined;
+  #files: Promise<TextFile[]> | undefined;
   readonly #batch: FilePart | undefined;
 
   constructor(details: Details, run: ShownRun, shared?: Subject) {
@@ -85,8 +86,8 @@ export class DetailsView {
           .checks=${session.checks()}
           .lesson=${lesson}
           .seed=${lesson.seed}
+          .files=${(this.#files ??= this.#shared?.source.files?.())}
           .hash=${session.hash()}
-          .knobs=${knobsOf(lesson)}
           >${fullSizeLink(lesson, language)}</step-checks
         >`;
     }

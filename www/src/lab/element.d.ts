@@ -98,6 +98,8 @@ export interface StepLinkElement extends HTMLElement, StepLinkProperties {}
 export interface StepCommandProperties {
   /** The id of a lab, or the name of its experiment. By default the page's first playground, or else a hidden one. */
   for: string;
+  /** The client of that lab whose program the block is. */
+  as?: string;
 }
 
 export interface StepCommandElement extends HTMLElement, StepCommandProperties {}

@@ -11,8 +11,11 @@ export async function documentParsed(): Promise<void> {
     await new Promise((resolve) => document.addEventListener("DOMContentLoaded", resolve, { once: true }));
 }
 
+/** Our own pages use an attribute, which can also hold `</script>`. */
 export function inlineScript(lab: Element): string {
-  return dedent(lab.querySelector(':scope > script[type$="/toml"]')?.textContent ?? "");
+  return (
+    lab.getAttribute("data-toml") ?? dedent(lab.querySelector(':scope > script[type$="/toml"]')?.textContent ?? "")
+  );
 }
 
 /** Some highlighters do not name a block's language. */

@@ -2,8 +2,12 @@ import { css } from "lit";
 
 export const frameStyles = css`
   :host {
+    position: relative;
     width: 100%;
     container: lab / inline-size;
+  }
+  :host > :has(~ step-stage) {
+    visibility: hidden;
   }
   /* Containment would confine the fixed box to the host. */
   :host([full-screen]) {

@@ -4,7 +4,7 @@
 import { version1LinkTable } from "../engine/assets.js";
 import { loadPartsFor, type Session, type Tab } from "../engine/index.js";
 import type { Destination, ShownRun } from "./run-state.js";
-import { tabNamed } from "./source.js";
+import { tabNamed } from "./attributes.js";
 
 export interface Link {
   /** Links of release 0.1.0 state no version; they are version 1. */

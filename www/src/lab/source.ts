@@ -1,24 +1,23 @@
-// Turns the attributes of <step-lab> into a compiled experiment and its options. Errors name the attribute and the fix.
+// Turns the attributes of <step-lab> into a compiled experiment. Errors name the attribute and the fix.
 
 import { closest, distance } from "fastest-levenshtein";
 
+import { javaFiles, type Listing, type TextFile } from "../chapter/listing-files.js";
 import { compiledExperiment, experimentNames, landingPage } from "../engine/assets.js";
-import { compile, loadEngine, type Tab } from "../engine/index.js";
-import { fetchFile } from "../engine/load.js";
+import { compile, loadEngine, withListings } from "../engine/index.js";
+import { fetchFile, loadChunk } from "../engine/load.js";
 import { once } from "../engine/once.js";
 import { LocalizedError, messageOf } from "../error-message.js";
 import type { LabMessages } from "../messages/lab.js";
 import { FILE_CHARACTERS_MAX } from "./file-limit.js";
-import { hasMarkdownOutput, hasUnrenderedFence, inlineCodeBlock, inlineScript } from "./inline-file.js";
+import { DEFAULT_PLAYGROUND, fileName } from "./attributes.js";
+import { documentParsed, hasMarkdownOutput, hasUnrenderedFence, inlineCodeBlock, inlineScript } from "./inline-file.js";
 import { Storyboards } from "./storyboards.js";
 
-export const DEFAULT_PLAYGROUND = "playground";
 const NAME_CHARACTERS_MAX = 100;
 /** What errors call an inline file. */
 const SCRIPT_NAME = "<script>";
 const CODE_BLOCK_NAME = "<code>";
-const SEED_MAX = 2n ** 64n - 1n;
-const TABS: readonly Tab[] = ["cluster", "sequence", "files", "code", "output", "chart"];
 
 export interface Source {
   /** What links call it. */
@@ -28,7 +27,10 @@ export interface Source {
   /** How a <step-lab> gets it. */
   written: { experiment: string } | { src: string } | { inline: string };
   storyboards?(seed: bigint | undefined): Promise<Storyboards | undefined>;
-  load(): Promise<Uint8Array>;
+  /** Without `listings`, a lab's own file gets the author's listings from the page. */
+  load(listings?: Listing[]): Promise<Uint8Array>;
+  /** What `steplog run` needs besides a built-in experiment's name. Without `listings`, with the page's as they are edited. */
+  files?(listings?: Listing[]): Promise<TextFile[]>;
 }
 
 interface SourceAttributes extends Element {
@@ -39,6 +41,22 @@ interface SourceAttributes extends Element {
 }
 
 export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
+  const source = writtenSource(lab, text);
+  if ("experiment" in source.written) return source;
+  const ofPage = async (withEdits: boolean): Promise<Listing[]> => {
+    await documentParsed();
+    if (!document.querySelector("step-command[as]")) return [];
+    return (await loadChunk(import("../prose/block-cluster.js"))).listingsOfLab(lab, withEdits);
+  };
+  return {
+    ...source,
+    key: lab.id + source.key,
+    load: async (listings) => source.load(listings ?? (await ofPage(false))),
+    files: async (listings) => source.files?.(listings ?? (await ofPage(true))) ?? [],
+  };
+}
+
+function writtenSource(lab: SourceAttributes, text: LabMessages): Source {
   const { src, mode } = lab;
   const script = inlineScript(lab);
   // Beside another source, a code block is only what the lab shows while it loads.
@@ -51,6 +69,8 @@ export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
   if (sources !== 1) throw new Error(text.errors.source);
   if (/\.toml$/i.test(experiment)) throw new Error(text.errors.fileAsExperiment(experiment));
   const storyboard = lab.storyboard ? new URL(lab.storyboard, lab.baseURI) : undefined;
+  // Our own pages set it for a watched or inlined file: the name that its author knows.
+  const file = lab.getAttribute("data-file-name");
   if (inline) {
     const name = lab.id || "inline";
     const hint = hasMarkdownOutput(script) ? text.errors.markdown : undefined;
@@ -59,17 +79,17 @@ export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
       key: inline,
       written: { inline },
       storyboards: async (seed) => storyboard && Storyboards.ofFile(storyboard, Promise.resolve(inline), seed),
-      load: () => compileFile(name, script ? SCRIPT_NAME : CODE_BLOCK_NAME, inline, text, hint),
+      load: (listings) =>
+        compileFile(name, file ?? (script ? SCRIPT_NAME : CODE_BLOCK_NAME), inline, text, listings, hint),
+      files: async (listings) => [
+        { name: file?.split("/").at(-1) ?? `${name}.toml`, text: inline },
+        ...javaFiles(listings),
+      ],
     };
   }
-  // embed.html sets the attribute for a watched file, whose URL is not the name that its author knows.
-  if (src) return fileSource(new URL(src, lab.baseURI), lab.getAttribute("data-file-name") ?? src, text, storyboard);
+  if (src) return fileSource(new URL(src, lab.baseURI), file ?? src, text, storyboard);
   return builtIn(experiment, text);
 }
-
-/** What links call the experiment in a file. */
-export const fileName = (url: URL): string =>
-  /([^/]+?)(\/experiment)?(\.toml)?$/.exec(url.pathname)?.[1] ?? "experiment";
 
 /** `file` is what errors call it. */
 export function fileSource(url: URL, file: string, text: LabMessages, storyboard?: URL): Source {
@@ -85,7 +105,8 @@ export function fileSource(url: URL, file: string, text: LabMessages, storyboard
     key: url.href,
     written: { src: file },
     storyboards: async (seed) => storyboard && Storyboards.ofFile(storyboard, toml(), seed),
-    load: async () => compileFile(name, file, await toml(), text),
+    load: async (listings) => compileFile(name, file, await toml(), text, listings),
+    files: async (listings) => [{ name: `${name}.toml`, text: await toml() }, ...javaFiles(listings)],
   };
 }
 
@@ -95,11 +116,12 @@ async function compileFile(
   file: string,
   toml: string,
   text: LabMessages,
+  listings?: Listing[],
   hint?: string,
 ): Promise<Uint8Array> {
   if (toml.length > FILE_CHARACTERS_MAX) throw new Error(text.errors.tooLarge(file, FILE_CHARACTERS_MAX));
   await loadEngine();
-  return compile(name, file, toml).catch((cause: unknown) => {
+  return compile(name, file, toml, listings).catch((cause: unknown) => {
     throw hint ? new LocalizedError((language) => `${hint}\n\n${messageOf(cause, language)}`, { cause }) : cause;
   });
 }
@@ -111,45 +133,11 @@ export function builtIn(name: string, text: LabMessages): Source {
       key: name,
       written: { experiment: name },
       storyboards: (seed) => Storyboards.ofBuiltIn(name, seed),
-      load: () => compiledExperiment(name),
+      load: async (listings) => withListings(await compiledExperiment(name), listings),
+      files: async (listings) => javaFiles(listings),
     };
   const typed = name.slice(0, NAME_CHARACTERS_MAX);
   const nearest = closest(typed, experimentNames);
   const near = distance(typed, nearest) <= 1 + typed.length / 3 ? nearest : undefined;
   throw new Error(text.errors.experiment(typed, near, landingPage() ?? "`steplog list`"));
-}
-
-export function parseSeed(seed: string, text: LabMessages): bigint | undefined {
-  if (seed.trim() === "") return undefined;
-  if (!/^\s*\d{1,20}\s*$/.test(seed) || BigInt(seed) > SEED_MAX) throw new Error(text.errors.seed(seed));
-  return BigInt(seed);
-}
-
-/** Reads `acks=all, min.insync.replicas=2`. Commas, semicolons and spaces all separate. */
-export function parseKnobs(knobs: string, text: LabMessages): Record<string, string> {
-  const pairs = knobs
-    .replace(/\s*=\s*/g, "=")
-    .split(/[\s,;，；]+/)
-    .filter(Boolean)
-    .map((pair) => /^([^=]+)=(.+)$/.exec(pair)?.slice(1));
-  if (!pairs.every((pair) => pair !== undefined)) throw new Error(text.errors.knobs(knobs));
-  return Object.fromEntries(pairs) as Record<string, string>;
-}
-
-/** The attribute counts from 1, the result from 0. */
-export function parseStep(step: string, text: LabMessages): number | "last" | undefined {
-  if (step === "") return undefined;
-  if (step === "last") return step;
-  if (!/^[1-9]\d*$/.test(step)) throw new Error(text.errors.step(step));
-  return Number(step) - 1;
-}
-
-export function tabNamed(view: string): Tab | undefined {
-  return TABS.find((name) => name === view.toLowerCase());
-}
-
-export function parseView(view: string, text: LabMessages): Tab | undefined {
-  const tab = tabNamed(view);
-  if (view !== "" && !tab) throw new Error(text.errors.view(view, TABS.join(", ")));
-  return tab;
 }

@@ -4,6 +4,7 @@
 import { LitElement, html, render, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
+import type { Listing } from "../chapter/listing-files.js";
 import { customElement } from "../custom-element.js";
 import { loadEngine, type Scene, type Tab } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
@@ -30,7 +31,8 @@ import { Popover } from "./popover.js";
 import { Room } from "./room.js";
 import type { Destination, RunState } from "./run-state.js";
 import { SavedWork } from "./saved-work.js";
-import { parseKnobs, parseSeed, parseStep, parseView, sourceOf } from "./source.js";
+import { parseKnobs, parseSeed, parseStep, parseView } from "./attributes.js";
+import { sourceOf } from "./source.js";
 import { knobsOf } from "./storyboards.js";
 import { loadView } from "./view-modules.js";
 
@@ -63,6 +65,8 @@ export class StepLab extends LitElement implements StepLabElement {
   @state() private failure = "";
   /** While the playground is shown. A lesson that it was opened from stays loaded. */
   @state() private playground: Opening | undefined;
+  /** The picture of a code block beside the lab, which covers its own. */
+  @state() stage: HTMLElement | undefined;
   @state() private seen = false;
   readonly #room = new Room(this);
   readonly #popover = new Popover<DetailsView>(this);
@@ -276,6 +280,7 @@ export class StepLab extends LitElement implements StepLabElement {
 
   /** Returns from the playground, whose work stays saved. Resolves to undefined if the lab shows a failure. */
   async showLesson(): Promise<Player | undefined> {
+    this.stage = undefined;
     await this.loadNow();
     if (this.playground) await this.#leavePlayground();
     return this.player;
@@ -291,7 +296,30 @@ export class StepLab extends LitElement implements StepLabElement {
     if (!run) throw new Error(this.failure);
     if (run.replaying) return nextTask().then(() => this.loadPlayground());
     const [link, stopsAtEvent] = [parseLink(playgroundParameters(this.#name, run, {})), run.state.position.event];
-    const opening = { ...(await this.#opening(new SavedWork(), link)), stopsAtEvent };
+    return this.#hiddenPlayground({ ...(await this.#opening(new SavedWork(), link)), stopsAtEvent });
+  }
+
+  /** A new hidden playground in which these listings meet the lab's scenario; connect it. By default it has the lab's knobs. */
+  async loadScenario(
+    listings: Listing[],
+    chosen = this.player && knobsOf(this.player.run.state.lesson),
+  ): Promise<StepPlayground> {
+    const { source, knobs, ...opening } = await this.#opening(new SavedWork(), undefined);
+    const clients = listings.map(({ client }) => client);
+    const fixedKnobs =
+      "experiment" in source.written ? (await loadEngine()).programKnobs(await source.load(), clients) : [];
+    const turned = Object.entries(chosen ?? {}).filter(([name]) => !fixedKnobs.includes(name));
+    return this.#hiddenPlayground({
+      ...opening,
+      source: { ...source, load: () => source.load(listings), files: async () => source.files?.(listings) ?? [] },
+      knobs: [knobs, ...turned.map((pair) => pair.join("="))].join(),
+      fixedKnobs,
+      isLesson: true,
+      runsProgramsFirst: false,
+    });
+  }
+
+  #hiddenPlayground(opening: Opening): StepPlayground {
     const copy = document.createElement("step-playground") as StepPlayground;
     return Object.assign(copy, { opening, language: this.#language, hidden: true });
   }
@@ -385,6 +413,10 @@ export class StepLab extends LitElement implements StepLabElement {
   }
 
   override render(): TemplateResult {
+    return html`${this.#ownContent()}${this.stage}`;
+  }
+
+  #ownContent(): TemplateResult {
     const language = this.#language;
     const text = labMessages[language];
     const { player, playground } = this;

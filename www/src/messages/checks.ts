@@ -50,6 +50,7 @@ const en = {
   bootstrap: "Against your own Kafka cluster (faults need --on hooks)",
   seed: "Seed",
   hash: "Trace hash",
+  download: (file: string): string => `Download ${file}`,
 };
 
 const zh: typeof en = {
@@ -93,6 +94,7 @@ const zh: typeof en = {
   bootstrap: "连接你自己的 Kafka 集群（注入故障需要 --on 钩子）",
   seed: "随机种子",
   hash: "Trace 哈希",
+  download: (file) => `下载 ${file}`,
 };
 
 export const checksMessages: Record<Language, typeof en> = { en, zh };

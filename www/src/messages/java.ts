@@ -73,6 +73,10 @@ const en = {
   },
   waitsIn: (waits: string, call: string): string => `${waits} in \`${call}\``,
   remaining: (time: string): string => `, for at most ${time} more`,
+  crash: "Crash at this line",
+  startAgain: "Start it again",
+  startLater: (seconds: number): string => `Start it again ${seconds} s later`,
+  restarted: "— crashed, and started again —",
 };
 
 export type JavaMessages = typeof en;
@@ -145,6 +149,10 @@ const zh: JavaMessages = {
   },
   waitsIn: (waits, call) => `在 \`${call}\` 中${waits}`,
   remaining: (time) => `，最多还有 ${time}`,
+  crash: "在这一行崩溃",
+  startAgain: "重新启动",
+  startLater: (seconds) => `${seconds} 秒后重新启动`,
+  restarted: "— 进程崩溃，随后重新启动 —",
 };
 
 export const javaMessages: Record<Language, JavaMessages> = { en, zh };

@@ -28,6 +28,31 @@ const en = {
     "Use a name from the picture, such as “broker 2”, “orders-0” or “high watermark”.",
   linkToPlayground: "A link can only bring a playground into view. To change its cluster, use <step-command>.",
   noBlock: "This <step-command> has no code block. In Markdown, leave a blank line before and after the block.",
+  stageTitle: "The cluster of this code block",
+  backToLab: "Back to the lab",
+  forReal: "Run for real",
+  outOfOrder: "This block may depend on the ones before it, which have not run in order.",
+  runEarlier: "Start over and run the earlier blocks",
+  earlierFailed: (firstLine: string): string => `The earlier block “${firstLine}” failed:`,
+  clientNeedsLab: (client: string): string => `as="${client}" needs a lab with that client. Name it with for="ID".`,
+  clientNeedsJava: (client: string): string =>
+    `as="${client}" takes a Java block without shell set-up. Declare topics and records in the lab's file.`,
+  setupFailed: "A hidden set-up failed:",
+  noTerminal: "Three blocks of commands are still running on this cluster, and no more can.",
+  needsInput: "It waits for the rest of a command, or for an editor.",
+  commandFailed: "A command ended with an error.",
+  factFails: (fact: string, value: string, expected: string): string =>
+    `The lab's fact “${fact}” is ${value}, but must be ${expected}.`,
+  stuck: (seconds: number): string => `It has not ended after ${seconds} s of virtual time, and does nothing.`,
+  labStuck: (seconds: number): string =>
+    `The lab has not ended after ${seconds} s of virtual time. Give an endless program \`stop_at\` in the lab's file.`,
+  otherOutput: "It printed something other than the block that is marked as its output.",
+  didNotFail: "It is marked with data-step-fails, but did not fail.",
+  failedAsMarked: (problem: string): string => `It failed, as marked: ${problem}`,
+  endless: (seconds: number): string => `It got Ctrl-C after ${seconds} s of virtual time.`,
+  receivedNothing: "Its consumer received no record.",
+  onlyCompiled: "It compiles, and has nothing to run.",
+  supplied: (names: string[]): string => `It ran with samples for: ${names.join(", ")}.`,
 };
 
 export type ProseMessages = typeof en;
@@ -57,6 +82,29 @@ const zh: ProseMessages = {
     "请使用图中的名称，例如“broker 2”、“orders-0”或“高水位”。",
   linkToPlayground: "链接只能把自由实验滚动到可见位置。要改变其中的集群，请用 <step-command>。",
   noBlock: "这个 <step-command> 中没有代码块。在 Markdown 中，代码块前后要各留一个空行。",
+  stageTitle: "这个代码块的集群",
+  backToLab: "返回实验",
+  forReal: "真实运行",
+  outOfOrder: "这个代码块可能依赖前面的代码块，而它们没有按顺序运行。",
+  runEarlier: "从头开始，先运行前面的代码块",
+  earlierFailed: (firstLine) => `前面的代码块“${firstLine}”失败了：`,
+  clientNeedsLab: (client) => `as="${client}" 需要一个包含该客户端的实验。请用 for="ID" 指定。`,
+  clientNeedsJava: (client) =>
+    `as="${client}" 只适用于不带 shell 准备命令的 Java 代码块。topic 和消息请在实验文件中声明。`,
+  setupFailed: "隐藏的准备命令失败了：",
+  noTerminal: "这个集群上已有三个命令块在运行，不能再多。",
+  needsInput: "命令不完整，或在等待编辑器。",
+  commandFailed: "有命令以错误结束。",
+  factFails: (fact, value, expected) => `实验结果“${fact}”应为 ${expected}，实际为 ${value}。`,
+  stuck: (seconds) => `虚拟时间 ${seconds} 秒后仍未结束，也没有任何进展。`,
+  labStuck: (seconds) => `实验在虚拟时间 ${seconds} 秒后仍未结束。请在实验文件中为不会退出的程序设置 \`stop_at\`。`,
+  otherOutput: "实际输出与标记的输出块不一致。",
+  didNotFail: "它标记了 data-step-fails，但没有失败。",
+  failedAsMarked: (problem) => `按标记失败：${problem}`,
+  endless: (seconds) => `虚拟时间 ${seconds} 秒后用 Ctrl-C 停止。`,
+  receivedNothing: "消费者没有收到任何消息。",
+  onlyCompiled: "编译通过，没有可运行的语句。",
+  supplied: (names) => `这些名字使用了示例值：${names.join("、")}。`,
 };
 
 export const proseMessages: Record<Language, ProseMessages> = { en, zh };

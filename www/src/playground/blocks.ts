@@ -43,7 +43,7 @@ export class Blocks {
     if (terminal === undefined) return undefined;
     // No time passes before the first command of an empty terminal.
     const isEmpty = console.views[terminal]?.lines.length === 0;
-    const shown = { lines: [], running: true, prompt: "" };
+    const shown = { lines: [], running: true, prompt: "", hasFailed: false };
     const block = { listener, shown, commands: isEmpty ? undefined : commands, isStopping: false };
     this.#running.set(terminal, block);
     this.#used.add(terminal);
@@ -83,7 +83,7 @@ export class Blocks {
   /** Each block keeps the output that it has. */
   end(problem = ""): void {
     for (const { listener, shown } of this.#running.values()) {
-      listener.show({ lines: shown.lines, running: false, prompt: "" });
+      listener.show({ lines: shown.lines, running: false, prompt: "", hasFailed: false });
       if (problem) listener.refused(problem);
     }
     this.#running.clear();

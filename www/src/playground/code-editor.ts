@@ -3,11 +3,12 @@
 import { autocompletion, type CompletionSource } from "@codemirror/autocomplete";
 import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 import { HighlightStyle, StreamLanguage, syntaxHighlighting, type StreamParser } from "@codemirror/language";
-import { linter, type Diagnostic } from "@codemirror/lint";
-import { EditorView, keymap, lineNumbers } from "@codemirror/view";
+import { forEachDiagnostic, linter, setDiagnostics, type Diagnostic } from "@codemirror/lint";
+import { Decoration, EditorView, keymap, lineNumbers } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 import { css, html, nothing } from "lit";
 
+import type { CompileError } from "../engine/index.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { withInlineCode } from "./inline-code.js";
@@ -31,7 +32,27 @@ const theme = EditorView.theme({
   // CodeMirror's own underline is a data: image, which a strict Content Security Policy refuses.
   ".cm-lintRange-error": { backgroundImage: "none", textDecoration: "underline wavy var(--_lost)" },
   ".cm-lintRange-warning": { backgroundImage: "none", textDecoration: "underline wavy var(--_warn)" },
+  "[data-error]": { backgroundColor: "var(--_lost-fill)" },
+  "[data-error]::after": {
+    content: "attr(data-error)",
+    display: "block",
+    color: "var(--_lost)",
+    fontFamily: "var(--_sans)",
+  },
   ".cm-tooltip": { border: "1px solid var(--_lane)", backgroundColor: "var(--_bg)" },
+});
+
+/** Writes each error below its line. */
+const errorLines = EditorView.decorations.of(({ state }) => {
+  const lines = new Map<number, string>();
+  forEachDiagnostic(state, ({ severity, message }, from) => {
+    const start = state.doc.lineAt(from).from;
+    if (severity === "error" && !lines.has(start)) lines.set(start, message);
+  });
+  const marks = [...lines].map(([start, message]) =>
+    Decoration.line({ attributes: { "data-error": message } }).range(start),
+  );
+  return Decoration.set(marks, true);
 });
 
 interface Options {
@@ -40,7 +61,8 @@ interface Options {
   text: string;
   label: string;
   syntax: StreamParser<unknown>;
-  complete: CompletionSource;
+  complete?: CompletionSource;
+  /** After a pause in typing. */
   check(): Diagnostic[];
   run(): void;
   changed(): void;
@@ -68,8 +90,9 @@ export class CodeEditor {
         keymap.of([{ key: "Mod-Enter", run }, ...defaultKeymap, ...historyKeymap]),
         StreamLanguage.define(options.syntax),
         syntaxHighlighting(highlighting),
-        autocompletion({ override: [options.complete], icons: false }),
+        autocompletion({ override: options.complete ? [options.complete] : [], icons: false }),
         linter(() => options.check(), { delay: LINT_DELAY_MS }),
+        errorLines,
         theme,
         EditorView.lineWrapping,
         EditorView.domEventHandlers({ beforeinput: replaceSelection }),
@@ -89,6 +112,21 @@ export class CodeEditor {
 
   set text(insert: string) {
     if (insert !== this.text) this.#view.dispatch({ changes: { from: 0, to: this.doc.length, insert } });
+  }
+
+  /** It covers the word at the error, or else the start of the text if the error is in another. */
+  diagnosticAt({ source, line, column }: CompileError, message: string): Diagnostic {
+    const shown = source === 0 && line <= this.doc.lines ? this.doc.line(line) : { from: 0, text: "" };
+    const before = Array.from(shown.text)
+      .slice(0, column - 1)
+      .join("");
+    const from = shown.from + before.length;
+    const to = from + (/^[\p{L}\p{N}_$]+|^./u.exec(shown.text.slice(before.length))?.[0].length ?? 0);
+    return { from, to, severity: "error", message };
+  }
+
+  mark(diagnostics: Diagnostic[]): void {
+    this.#view.dispatch(setDiagnostics(this.#view.state, diagnostics));
   }
 
   goTo(position: number): void {

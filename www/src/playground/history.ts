@@ -62,6 +62,7 @@ export function actionText(action: UserAction, labelOf: LabelOf, language: Langu
     case "java":
       return of(labelOf(action.name), javaMessages[language].faults[action.fault]);
     case "console":
+    case "console-without-delays":
       return `$ ${action.line}`;
     case "signal":
       return action.signal === "interrupt" ? "Ctrl-C" : "Ctrl-D";

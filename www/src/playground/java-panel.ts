@@ -17,16 +17,18 @@ import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { shared } from "../theme.js";
+import { positionText } from "../views/java/position.js";
 import { preparationStyles, preparationView } from "../views/java/preparation.js";
 import "../views/java/process-view.js";
-import { completeFiles, javaOutput, positionText, resultStyles } from "../views/java/results.js";
+import { completeFiles, javaOutput, resultStyles } from "../views/java/results.js";
 import { ChangingButtons } from "./changing-buttons.js";
 import { CodeEditor, editorStyles, errorList, type ListedError } from "./code-editor.js";
 import { request } from "./commands.js";
 import { exerciseStyles, solutionView, verdictView } from "./exercise-results.js";
 import type { Exercise } from "./exercise.js";
 import { withInlineCode } from "./inline-code.js";
-import { isAlive, type Button, type JavaPrograms } from "./java-programs.js";
+import type { Button, JavaPrograms } from "./java-programs.js";
+import { isAlive } from "./processes.js";
 import { outputBoxStyles, terminalStyles } from "./terminal-lines.js";
 
 const starter = (topic: string): string => `props.put("acks", "all");
@@ -219,13 +221,7 @@ export class StepJavaPanel extends LitElement {
     const [editor, text] = [this.#editor, javaMessages[this.language]];
     if (!editor) return [];
     const diagnose = (error: CompileError): Diagnostic & ListedError => {
-      const { source, line, column, message, correction } = error;
-      const shown = source === 0 && line <= editor.doc.lines ? editor.doc.line(line) : { from: 0, text: "" };
-      const before = Array.from(shown.text)
-        .slice(0, column - 1)
-        .join("");
-      const from = shown.from + before.length;
-      const to = from + (/^[\p{L}\p{N}_$]+|^./u.exec(shown.text.slice(before.length))?.[0].length ?? 0);
+      const { source, message, correction } = error;
       const offer =
         correction && source === 0
           ? html`<button @click=${() => (editor.text = correction.text)}>
@@ -233,7 +229,7 @@ export class StepJavaPanel extends LitElement {
             </button>`
           : nothing;
       const where = `${positionText(error, sources, text)}:`;
-      return { from, to, severity: "error", message: message[this.language], where, offer };
+      return { ...editor.diagnosticAt(error, message[this.language]), where, offer };
     };
     return (this.errors = errors.map(diagnose));
   }

@@ -9,6 +9,7 @@ import { javaMessages } from "../messages/java.js";
 import type { Language } from "../messages/language.js";
 import type { Breakpoints } from "../views/java/process-view.js";
 import type { LiveRun } from "./live-run.js";
+import { hasConsumer, isAlive } from "./processes.js";
 import { SAMPLES_PROGRAM, samplesProgram, takesSamples, topicActions } from "./sample-records.js";
 
 /** Longer than a group takes to remove a crashed member, by default. */
@@ -16,9 +17,6 @@ const SKIP_S = 60;
 /** A pattern finds a new topic after `metadata.max.age.ms`, which is five minutes by default. */
 const ASSIGNMENT_US_MAX = 320e6;
 const ASSIGNMENT_STEP_US_MIN = 0.5e6;
-
-export const isAlive = (process: JavaProcess | undefined): boolean =>
-  process?.state.kind === "running" || process?.state.kind === "stopping";
 
 /** Draws a button whose action may fail. */
 export type Button = (label: unknown, act: () => unknown, style?: string) => TemplateResult;
@@ -94,13 +92,11 @@ export class JavaPrograms {
     const run = this.#run;
     if (this.reruns(name)) {
       await this.load(name, files[0]?.text ?? "");
-      if (!steps) return this.resume();
-      this.showSteps(name);
-      return run.stepProgram(name, "first");
+      return this.begin(name, steps);
     }
     const isSame = JSON.stringify(this.process(name)?.files) === JSON.stringify(files);
     if (!isSame || !steps) run.breakpoints.delete(name);
-    const plays = !steps && !this.#isHeld;
+    const plays = !steps && !this.isHeld;
     if (steps) this.showSteps(name);
     run.pause();
     // A restart keeps a second copy of the source out of the link.
@@ -109,9 +105,27 @@ export class JavaPrograms {
     else if (plays) this.resume();
   }
 
+  /** For a program that the run starts by itself. */
+  async begin(name: string, steps: boolean): Promise<void> {
+    if (!steps) return this.resume();
+    this.showSteps(name);
+    await this.#run.stepProgram(name, "first");
+  }
+
+  /** Until its group has removed the crashed member, a consumer would step through empty polls. */
+  #restartButton(name: string, button: Button, language: Language): TemplateResult {
+    const [text, run, waits] = [javaMessages[language], this.#run, hasConsumer(this.#run.controls, name)];
+    const restart = async (): Promise<void> => {
+      if (waits) await run.skip(SKIP_S * 1e6);
+      await run.apply({ kind: "client", name, command: "restart" }, false);
+      await this.begin(name, true);
+    };
+    return button(waits ? text.startLater(SKIP_S) : text.startAgain, restart, "primary");
+  }
+
   /** Ctrl-C, or after that a kill. */
   async stop(name: string): Promise<void> {
-    const plays = !this.#isHeld;
+    const plays = !this.isHeld;
     // It may have ended since it was drawn.
     this.#run.pause();
     const process = this.process(name);
@@ -149,7 +163,7 @@ export class JavaPrograms {
   }
 
   /** Whether a program is paused at a line. Starting or stopping another leaves it there. */
-  get #isHeld(): boolean {
+  get isHeld(): boolean {
     return !this.isPlaying && [...this.#run.breakpoints.keys()].some((name) => isAlive(this.process(name)));
   }
 
@@ -185,7 +199,13 @@ export class JavaPrograms {
   }
 
   /** `start` compiles the program and starts it. */
-  buttons(name: string, start: (steps: boolean) => unknown, button: Button, language: Language): TemplateResult {
+  buttons(
+    name: string,
+    start: (steps: boolean) => unknown,
+    button: Button,
+    language: Language,
+    hasEditor = true,
+  ): TemplateResult {
     const [text, run, process] = [javaMessages[language], this.#run, this.process(name)];
     const stopLabel = process?.state.kind === "stopping" ? text.kill : text.stop;
     if (!process || !this.isStepped(name))
@@ -200,11 +220,18 @@ export class JavaPrograms {
     const play = (style?: string): TemplateResult =>
       button(run.playing ? text.pause : text.resume, () => (run.playing ? this.showSteps(name) : this.resume()), style);
     const [hasSteps, isOfScenario] = [isAlive(process) || process.willRestart, this.#isOfScenario(name)];
+    const canCrash = !isOfScenario && isAlive(process) && !run.playing;
+    const crash = (): Promise<void> => run.apply({ kind: "client", name, command: "crash" }, false);
     // Starting a scenario's program again would replace the run, and with it the faults that the reader is following.
-    const atEnd = isOfScenario ? play("primary") : button(text.stepThrough, () => start(true), "primary");
+    const atEnd = isOfScenario
+      ? play("primary")
+      : process.state.kind === "killed"
+        ? this.#restartButton(name, button, language)
+        : button(text.stepThrough, () => start(true), "primary");
     return html`${hasSteps ? button(text.step, step("next"), "primary") : atEnd}
     ${button(text.stepBack, step("previous"))} ${hasSteps ? play() : nothing}
-    ${button(isOfScenario ? text.edit : text.leave, () => this.leaveSteps(name), "link")}`;
+    ${canCrash ? button(text.crash, crash) : nothing}
+    ${button(isOfScenario && hasEditor ? text.edit : text.leave, () => this.leaveSteps(name), "link")}`;
   }
 }
 

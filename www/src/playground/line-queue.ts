@@ -63,7 +63,7 @@ export class LineQueue {
   }
 
   /** The next action that a terminal can take. */
-  next(views: readonly TerminalView[]): (UserAction & { terminal: number }) | undefined {
+  next(views: readonly TerminalView[]): Extract<UserAction, { terminal: number }> | undefined {
     for (const [terminal, view] of views.entries()) {
       for (let first = this.#first(terminal); first; first = this.#first(terminal)) {
         const { line, origin, kind, hasPrompts } = first;

@@ -141,8 +141,8 @@ export class LiveRun implements OpenRun {
   }
 
   protected halt(): void {
+    if (this.playing) cancelAnimationFrame(this.#frame);
     this.playing = false;
-    cancelAnimationFrame(this.#frame);
   }
 
   /** A seek replaces one that waits or is being computed. */

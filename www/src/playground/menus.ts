@@ -38,7 +38,13 @@ function settingsItem(target: Target, language: Language): TemplateResult {
   });
 }
 
-export function cardMenu(card: Card, controls: Controls, labelOf: LabelOf, language: Language): TemplateResult {
+export function cardMenu(
+  card: Card,
+  controls: Controls,
+  labelOf: LabelOf,
+  language: Language,
+  hasPanels = true,
+): TemplateResult {
   const text = playgroundMessages[language];
   if ("node" in card) {
     const { node } = card;
@@ -47,7 +53,7 @@ export function cardMenu(card: Card, controls: Controls, labelOf: LabelOf, langu
       commands.map((command) =>
         item(text.node[command], applies({ kind: "node", node, command }), text.nodeHints[command]),
       ),
-      reassignment
+      reassignment && hasPanels
         ? item(text.moveReplicas, requests({ do: "reassign", commands: reassignment }), "kafka-reassign-partitions")
         : nothing,
       settingsItem({ kind: "node", id: node }, language),
@@ -75,7 +81,9 @@ export function cardMenu(card: Card, controls: Controls, labelOf: LabelOf, langu
     ),
     javaProgram === undefined
       ? settingsItem({ kind: "client", name }, language)
-      : item(javaMessages[language].showCode, requests({ do: "show-java", name: javaProgram })),
+      : hasPanels
+        ? item(javaMessages[language].showCode, requests({ do: "show-java", name: javaProgram }))
+        : nothing,
   ]);
 }
 

@@ -3,18 +3,24 @@
 import { LitElement, css, html, type TemplateResult } from "lit";
 import { property } from "lit/decorators.js";
 
+import { clientLabels } from "../client-labels.js";
 import { customElement } from "../custom-element.js";
 import { fetchGzippedText } from "../engine/assets.js";
 import { counters } from "../lab/counters.js";
+import { Drawer } from "../lab/drawer.js";
 import { labFrame } from "../lab/lab-frame.js";
+import { Room } from "../lab/room.js";
 import type { StoryboardIndex } from "../lab/storyboards.js";
+import { clusterMessages } from "../messages/cluster.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { isPlayground } from "../site/location.js";
+import { clusterView } from "../views/cluster/cluster-view.js";
 import { loadShares } from "../views/cluster/load-shares.js";
 import { toolbar } from "./bars.js";
+import { opensMenu } from "./commands.js";
+import { clientControls } from "./menus.js";
 import type { Opening } from "./scenario.js";
-import "./still-picture.js";
 import { openingFile, type StoredOpening } from "./still.js";
 import { Viewer } from "./viewer.js";
 
@@ -38,6 +44,8 @@ export async function loadStoredOpening({ source, link, seed, knobs }: Opening):
 export class OpeningPicture extends LitElement {
   @property({ attribute: false }) stored!: StoredOpening;
   @property() language: Language = "en";
+  readonly #room = new Room(this);
+  readonly #drawer = new Drawer({ mayTileFollowers: true });
 
   /** Closed, so that a script that searches the lab finds only the controls that work. */
   static override shadowRootOptions: ShadowRootInit = { mode: "closed" };
@@ -50,10 +58,7 @@ export class OpeningPicture extends LitElement {
         inset: -1px;
         width: auto;
       }
-      step-still-picture {
-        flex: 1;
-        min-height: 0;
-      }
+      .quick-send,
       .toolbar > * {
         opacity: 0.5;
       }
@@ -64,13 +69,29 @@ export class OpeningPicture extends LitElement {
     `,
   ];
 
+  protected override updated(): void {
+    this.#room.measure(this.stored);
+  }
+
   override render(): TemplateResult {
     const { language } = this;
     const { lesson, controls, shot } = this.stored;
+    const picture = clusterView({
+      ...this.#drawer.drawShot(shot, [shot], lesson, this.#room.space),
+      cells: lesson.cells,
+      details: lesson.details,
+      text: clusterMessages[language],
+      labelOf: clientLabels(lesson.clients, language),
+      live: {
+        openMenu: (card) => opensMenu({ menu: "card", card }),
+        clientControls: (client) => clientControls(client, controls, language),
+        clientBody: undefined,
+      },
+    });
     const body = html`${toolbar({ controls, canAct: true }, "", language)}
       <div class="stage">
         <div class="pane picture">
-          <step-still-picture .still=${this.stored} .language=${language}></step-still-picture>
+          <div class="view">${picture}</div>
           ${counters({ counters: [], totals: shot.scene.totals, hasRealClients: false }, language)}
           <p class="activity">${playgroundMessages[language].loading}</p>
         </div>

@@ -38,13 +38,13 @@ import { compressFile, decompressFile, downloadExperiment, openScenario } from "
 import type { Base, Opening, Scenario } from "./scenario.js";
 import { SlowMotion } from "./slow-motion.js";
 import { goToStart } from "./start.js";
-import { stillOf, type Still, type StoredOpening } from "./still.js";
+import type { StoredOpening } from "./still.js";
 import { UndoneWork, keepUndoneJava } from "./undo.js";
 import { Viewer, type Parts } from "./viewer.js";
 
-/** A code block of the page that shows a Java program of the run. */
-export interface JavaWatcher {
-  readonly isRunning: boolean;
+/** What shows the run outside the playground. Time passes while one of them is running. */
+export interface Watcher {
+  isRunning(): boolean;
   requestUpdate(): void;
 }
 
@@ -59,7 +59,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   @state() private shownJava: string | undefined;
   @state() private failure = "";
   @state() private catalog: Catalog | undefined;
-  readonly javaWatchers = new Set<JavaWatcher>();
+  readonly watchers = new Set<Watcher>();
   readonly #slowMotion = new SlowMotion();
   readonly #engine = new EngineStatus(this);
   #challenge = new ChallengeBanner();
@@ -75,7 +75,7 @@ export class StepPlayground extends Viewer<LiveRun> {
 
   static override styles = [Viewer.styles, challengeStyles];
 
-  protected override get run(): LiveRun | undefined {
+  override get run(): LiveRun | undefined {
     return this.open?.run;
   }
 
@@ -107,7 +107,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   #suspendIfUnseen(): void {
     const run = this.open?.run;
     const isSeen =
-      this.#isVisible || this.#blocks.isRunning || [...this.javaWatchers].some(({ isRunning }) => isRunning);
+      this.#isVisible || this.#blocks.isRunning || [...this.watchers].some((watcher) => watcher.isRunning());
     if (isSeen && this.#suspended) run?.play();
     this.#suspended = !isSeen && (this.#suspended || (run?.playing ?? false));
     if (!isSeen) run?.pause();
@@ -116,12 +116,13 @@ export class StepPlayground extends Viewer<LiveRun> {
   // ---- the code blocks of the page ----
 
   /** Resolves once commands can run. Rejects with the reason if they cannot. */
-  async whenOpen(): Promise<void> {
+  async whenOpen(): Promise<LiveRun> {
     await this.updateComplete;
     await this.#loaded;
     await this.updateComplete;
     await this.console?.updateComplete;
     if (!this.open) throw new Error(this.failure);
+    return this.open.run;
   }
 
   runBlock(commands: string, listener: BlockListener): BlockRun {
@@ -129,11 +130,6 @@ export class StepPlayground extends Viewer<LiveRun> {
     if (!run) throw new Error(playgroundMessages[this.language].console.noTerminal);
     this.requestUpdate();
     return run;
-  }
-
-  /** For <step-still-picture>. Undefined while the run cannot be read. */
-  still(): Still | undefined {
-    return this.run && this.run.progress === undefined ? stillOf(this.run.session) : undefined;
   }
 
   startOver(): Promise<void> {
@@ -461,8 +457,8 @@ export class StepPlayground extends Viewer<LiveRun> {
 
   protected override updated(): void {
     if (this.run && this.#blocks.isRunning) void this.#updateBlocks(this.run);
-    for (const watcher of this.javaWatchers) watcher.requestUpdate();
-    if (this.javaWatchers.size > 0) this.#suspendIfUnseen();
+    for (const watcher of this.watchers) watcher.requestUpdate();
+    if (this.watchers.size > 0) this.#suspendIfUnseen();
     const { target } = this.#slowMotion;
     if (target !== undefined) this.revealCard(target);
     super.updated();

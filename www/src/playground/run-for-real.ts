@@ -89,7 +89,7 @@ export class StepRunForReal extends LitElement {
         token && !this.error
           ? nothing
           : html`<p>${text.byCommand}</p>
-              <pre>steplog run ${FILE_NAME} --real</pre>
+              <pre>npx steplog run ${FILE_NAME} --real</pre>
               <button @click=${save}>${downloadFile}</button>
               <p>${text.byLab} <code>steplog lab</code></p>`
       }`;

@@ -6,7 +6,8 @@ import { nextTask } from "../engine/scheduler.js";
 import { applyLink, type Link } from "../lab/link.js";
 import { FILE_NAME, type SavedWork } from "../lab/saved-work.js";
 import { FILE_CHARACTERS_MAX } from "../lab/file-limit.js";
-import { builtIn, parseKnobs, parseSeed, type Source } from "../lab/source.js";
+import { parseKnobs, parseSeed } from "../lab/attributes.js";
+import { builtIn, type Source } from "../lab/source.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
@@ -26,6 +27,8 @@ export interface Opening {
   program?: string | undefined;
   /** For a copy of a lesson: the event at which its programs and faults stop. */
   stopsAtEvent?: number;
+  /** They change a program that a listing has replaced, so they keep the author's values. */
+  fixedKnobs?: string[];
 }
 
 /** What replaces the lab's own experiment, as a link states it. */

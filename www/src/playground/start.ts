@@ -9,8 +9,10 @@ const RESTORED_IDLE_US = 60_000_000;
 const PROGRAMS_US_MAX = 600_000_000;
 const PROGRAMS_STEP_US = 1_000_000;
 
+type Start = Partial<Pick<Opening, "link" | "saved" | "stopsAtEvent" | "runsProgramsFirst">>;
+
 /** The opening's link does not apply to a run that starts over. */
-export async function goToStart(run: LiveRun, opening: Opening, startsOver: boolean): Promise<void> {
+export async function goToStart(run: LiveRun, opening: Start, startsOver: boolean): Promise<void> {
   const { session } = run;
   const us = (startsOver ? undefined : linkedUs(run, opening)) ?? session.lesson().opening?.us;
   await run.seek(us ?? 0);
@@ -29,9 +31,9 @@ async function runPrograms(run: LiveRun): Promise<void> {
   }
 }
 
-function linkedUs({ session }: LiveRun, { link, saved }: Opening): number | undefined {
+function linkedUs({ session }: LiveRun, { link, saved }: Start): number | undefined {
   const destination = link?.destination;
   if (typeof destination !== "object" || !("us" in destination)) return undefined;
-  if (saved.link?.text !== link?.text) return destination.us;
+  if (saved?.link?.text !== link?.text) return destination.us;
   return Math.min(destination.us, (session.journal().at(-1)?.us ?? 0) + RESTORED_IDLE_US);
 }

@@ -5,22 +5,18 @@ import type { Controls, LessonInfo, Session, Shot } from "../engine/index.js";
 /** Such a scene cannot be narrowed, so it has a width that fits a phone. */
 const WIDTH = { columns: 6, chips: 4 };
 
-export interface Still {
+/** Stored as gzipped JSON. */
+export interface StoredOpening {
   lesson: LessonInfo;
   shot: Shot;
-  /** Without them, the cards have no controls. */
-  controls?: Controls;
-}
-
-/** Stored as gzipped JSON. */
-export interface StoredOpening extends Required<Still> {
+  controls: Controls;
   /** That of the site's storyboards. */
   version: string;
 }
 
 export const openingFile = (experiment: string): string => `storyboards/${experiment}.opening.bin`;
 
-export function stillOf(session: Session): Still {
+export function stillOf(session: Session): Pick<StoredOpening, "lesson" | "shot"> {
   const { event, us } = session.position();
   return { lesson: session.lesson(), shot: { event, us, rounds: [], scene: session.scene(WIDTH) } };
 }

@@ -49,7 +49,7 @@ export interface Parts {
   counters?: Scene["counters"];
   /** The sentence below the picture, unless the cluster's state needs one. */
   activity: string;
-  panels: Panels;
+  panels?: Panels;
   clock: TemplateResult;
   popover: OwnContent;
   clientBody?: NonNullable<Picture["live"]>["clientBody"];
@@ -74,6 +74,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   protected reportedErrors = 0;
   /** Whether a render reads more than the scene. It cannot wait for the next frame then, when the session is further. */
   protected readonly rendersFromSession: boolean = false;
+  protected readonly ownsRun: boolean = true;
   readonly #room = new Room(this);
   readonly #motion = new Motion();
   readonly #rate = new RecordRate();
@@ -102,7 +103,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   override disconnectedCallback(): void {
     super.disconnectedCallback();
     this.dialog.close();
-    this.run?.close();
+    if (this.ownsRun) this.run?.close();
   }
 
   protected get console(): StepConsole | null {
@@ -216,14 +217,19 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     await (command.do === "seek" ? run.seek(command.us) : run.seekEvent(command.event));
   }
 
-  /** Time runs after an action, since most need some to show their effect. */
+  /** Most actions need some time to show their effect. */
+  protected get playsAfterAction(): boolean {
+    return true;
+  }
+
   async #apply(run: Run, action: UserAction): Promise<void> {
     this.drawer.closeGap();
     this.notice = "";
     const before = cardsOf(run);
-    await run.apply(action);
+    const { playsAfterAction } = this;
+    await run.apply(action, playsAfterAction);
     this.dialog.close();
-    if (!run.problem) run.play();
+    if (playsAfterAction && !run.problem) run.play();
     const added = cardsOf(run).find((card) => !before.includes(card));
     if (added === undefined) return;
     this.requestUpdate();
@@ -312,7 +318,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
             ${noQuorumSentence(scene, language) ?? reassignmentSentence(scene, language) ?? parts.activity}
           </p>
         </div>
-        ${panelPane({ panel, enlarged, fold, isBusy, scope }, parts.panels, run, language)}
+        ${parts.panels && panelPane({ panel, enlarged, fold, isBusy, scope }, parts.panels, run, language)}
       </div>
       ${
         notice

@@ -1,30 +1,65 @@
-// The lab on which a page's code blocks run. A page without a playground gets a hidden one.
+// The lab on which a page's code block runs. A page or a section without one gets a hidden playground.
 
+import type { Block, Chapter, Tag } from "../chapter/blocks.js";
+import { EMPTY_CLUSTER, defaultLab } from "../chapter/labs.js";
+import type { Listing } from "../chapter/listing-files.js";
+import { clientListings } from "../chapter/listings.js";
+import { loadJava } from "../engine/index.js";
 import type { StepLab } from "../lab/step-lab.js";
-import type { ProseMessages } from "../messages/prose.js";
+import { languageOf } from "../messages/language.js";
+import { proseMessages } from "../messages/prose.js";
 import { findLab, labsAround } from "./find-lab.js";
+import { pageChapter, preOf } from "./page-chapter.js";
 
-/** One broker without topics, as a tutorial starts with. */
-const HIDDEN_EXPERIMENT = "playground-single";
+/** By section. */
+const hidden = new Map<Tag | undefined, StepLab>();
+let hiddenPage = "";
 
-let hidden: { lab: StepLab; page: string } | undefined;
+function authorsLab(block: Block): StepLab | undefined {
+  const pre = preOf(block);
+  if (block.lab) return findLab(pre, block.lab, proseMessages[languageOf(pre)]);
+  return defaultLab(
+    labsAround(pre).filter((lab) => ![...hidden.values()].includes(lab)),
+    block,
+  );
+}
 
-/** `name` is as for `findLab`. Without one, all blocks take the page's first playground. */
-export function blockCluster(command: Element, name: string, text: ProseMessages): StepLab {
-  if (name) return findLab(command, name, text);
-  const labs = labsAround(command).filter((lab) => lab !== hidden?.lab);
-  const playground = labs.find((lab) => lab.mode === "playground");
-  if (!playground && labs.some((lab) => lab.hidden))
-    console.warn('steplog: code blocks use a hidden <step-lab> only if it has mode="playground".');
-  return playground ?? hiddenCluster();
+export function blockCluster(block: Block): StepLab {
+  const [lab, pre] = [authorsLab(block), preOf(block)];
+  if (lab) return lab;
+  if (block.client) throw new Error(proseMessages[languageOf(pre)].clientNeedsLab(block.client));
+  if (!block.section && labsAround(pre).some((lab) => lab.hidden && lab.mode !== "playground"))
+    console.warn('steplog: code blocks use a hidden <step-lab> only if it has mode="playground", or if they name it.');
+  return hiddenCluster(block.section);
 }
 
 /** A router may have changed the page since the last block ran. */
-function hiddenCluster(): StepLab {
-  if (hidden?.page === location.pathname && hidden.lab.isConnected) return hidden.lab;
-  hidden?.lab.remove();
+function hiddenCluster(section: Tag | undefined): StepLab {
+  if (hiddenPage !== location.pathname) {
+    hidden.forEach((lab) => lab.remove());
+    hidden.clear();
+    hiddenPage = location.pathname;
+  }
+  const known = hidden.get(section);
+  if (known?.isConnected) return known;
   const lab = document.createElement("step-lab") as StepLab;
-  Object.assign(lab, { mode: "playground", experiment: HIDDEN_EXPERIMENT, hidden: true });
-  hidden = { lab: document.body.appendChild(lab), page: location.pathname };
-  return lab;
+  hidden.set(section, Object.assign(lab, { mode: "playground", experiment: EMPTY_CLUSTER, hidden: true }));
+  return document.body.appendChild(lab);
+}
+
+export function blocksOn(lab: Element, { blocks }: Chapter): Block[] {
+  return blocks.filter((block) => {
+    try {
+      return (authorsLab(block) ?? hidden.get(block.section)) === lab;
+    } catch {
+      // A block that names no lab of the page says so when it is run.
+      return false;
+    }
+  });
+}
+
+export async function listingsOfLab(lab: Element, withEdits: boolean): Promise<Listing[]> {
+  const chapter = pageChapter(document, withEdits);
+  const blocks = blocksOn(lab, chapter).filter(({ client }) => client);
+  return blocks.length > 0 ? clientListings(await loadJava(), chapter, blocks) : [];
 }

@@ -1,42 +1,47 @@
 // What the controls of every code block have: Edit, Reset, and the cluster that it runs on, with its picture.
 
-import { LitElement, css, html, nothing, type CSSResultGroup, type PropertyValues, type TemplateResult } from "lit";
+import { LitElement, css, html, nothing, type CSSResultGroup, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
-import type { CodeBlock } from "../code-block.js";
+import type { Block, Chapter } from "../chapter/blocks.js";
+import { loadEngine, type JavaCheck } from "../engine/index.js";
+import { loadChunk } from "../engine/load.js";
 import { messageOf } from "../error-message.js";
 import { EngineStatus } from "../lab/engine-status.js";
 import { languageOf } from "../messages/language.js";
 import { proseMessages, type ProseMessages } from "../messages/prose.js";
 import { ChangingButtons } from "../playground/changing-buttons.js";
 import type { StepPlayground } from "../playground/playground.js";
-import type { Still } from "../playground/still.js";
 import { outputBoxStyles, terminalStyles } from "../playground/terminal-lines.js";
 import { shared } from "../theme.js";
-import { blockCluster } from "./block-cluster.js";
-import { BlockEditor } from "./block-editor.js";
+import { BlockEdit } from "./block-edit.js";
+import type { BlockRun } from "./block-run.js";
+import { pageChapter, preOf } from "./page-chapter.js";
 import type { StepCommand } from "./step-command.js";
+
+/** Without `display`, with which the host's tabs select a block. */
+const HIDDEN = { position: "fixed", visibility: "hidden" };
+/** Room for a host's header. Its own scroll padding would be added to that. */
+const HEADER_PX = 68;
 
 const connected = new Set<BlockControls>();
 
 export abstract class BlockControls extends LitElement {
   @property({ attribute: false }) command!: StepCommand;
   @state() protected failure = "";
-  /** The hidden copy of a lesson on which the block last ran. */
-  @state() protected copy: StepPlayground | undefined;
+  /** Of a listing's last compilation. */
+  @state() protected check: JavaCheck | undefined;
   /** While it waits for the engine or the cluster. */
   @state() private starting = false;
-  #editor: BlockEditor | undefined;
-  /** It waits for the `input` event, which follows a change by the reader. */
-  readonly #blockChanges = new MutationObserver(() => setTimeout(() => this.#attachEditor()));
+  @state() private isEditorLoaded = false;
+  #edit: BlockEdit | undefined;
+  #run: BlockRun | undefined;
+  /** The host's block, while the editor or the stepped listing takes its place. */
+  #hidden: HTMLElement | undefined;
+  #wasRunning = false;
+  readonly #blockChanges = new MutationObserver(() => this.#attachEdit());
   readonly #engine = new EngineStatus(this);
   readonly #buttons = new ChangingButtons(this, ".buttons button");
-  #playground: StepPlayground | undefined;
-  /** The cluster as the last run left it, or as it is during a run. */
-  #still: Still | undefined;
-  #wasRunning = false;
-  /** Since the copy of the lesson was requested. */
-  #hasStepChanged = false;
 
   static override styles: CSSResultGroup = [
     shared,
@@ -67,19 +72,20 @@ export abstract class BlockControls extends LitElement {
         height: 14px;
         fill: currentColor;
       }
-      step-still-picture {
-        box-sizing: border-box;
-        height: 248px;
-        margin-top: 6px;
-        overflow: hidden;
-        border: 1px solid var(--_line);
-        border-radius: 10px;
+      .scene,
+      .result {
+        scroll-margin-block: var(--header) 4px;
       }
-      /* The cards are stacked. */
-      @media (max-width: 560px) {
-        step-still-picture {
-          height: 330px;
-        }
+      /* A sticky lab ends with the text beside it. */
+      .scene:has(step-java):not(:has(step-stage)) {
+        min-height: min(100svh - 72px, 660px);
+      }
+      .out-of-order {
+        margin: 6px 0 0;
+        font-size: 13px;
+      }
+      p[role="alert"] {
+        white-space: pre-line;
       }
       [role="alert"] {
         margin: 6px 0 0;
@@ -89,17 +95,20 @@ export abstract class BlockControls extends LitElement {
       @media print {
         .buttons,
         .entry,
-        step-still-picture {
+        step-stage {
           display: none;
         }
       }
     `,
   ];
 
-  abstract get isRunning(): boolean;
+  abstract isRunning(): boolean;
 
   /** Whether there is something to reset, apart from an edit. */
   protected abstract get hasResult(): boolean;
+
+  /** Whether its last run has failed, or has found nothing to read. */
+  protected abstract get hasFailed(): boolean;
 
   protected abstract start(): Promise<void>;
 
@@ -110,8 +119,9 @@ export abstract class BlockControls extends LitElement {
 
   protected abstract below(): unknown;
 
-  protected above(): unknown {
-    return nothing;
+  /** It takes the place of the block and of its editor. */
+  protected stepped(): TemplateResult | undefined {
+    return undefined;
   }
 
   override connectedCallback(): void {
@@ -124,21 +134,21 @@ export abstract class BlockControls extends LitElement {
     super.disconnectedCallback();
     connected.delete(this);
     this.#blockChanges.disconnect();
-    this.#editor?.close();
-    this.#editor = undefined;
+    this.#edit = undefined;
+    this.#hide(undefined);
+    void this.#run?.close();
   }
 
   protected override willUpdate(): void {
-    if (!this.#editor) this.#attachEditor();
+    if (!this.#edit) this.#attachEdit();
   }
 
   /** A host may render the block again, or reuse its element for the listing of another page or tab. */
-  #attachEditor(): void {
-    if (!this.isConnected || this.#editor?.isStale === false) return;
-    this.#editor?.close();
+  #attachEdit(): void {
+    if (!this.isConnected || this.#edit?.isStale === false) return;
     const { block, pre } = this.command;
-    const options = { label: this.text.edit, keydown: this.#editorKeydown, changed: () => this.requestUpdate() };
-    this.#editor = block && new BlockEditor(block, options);
+    this.#edit = block && new BlockEdit(block);
+    if (this.#edit?.isOpen) void this.attempt(() => this.#loadEditor());
     this.#blockChanges.observe(pre ?? this.command, { childList: true, characterData: true, subtree: true });
     this.requestUpdate();
   }
@@ -147,48 +157,95 @@ export abstract class BlockControls extends LitElement {
     return proseMessages[languageOf(this)];
   }
 
-  protected get block(): CodeBlock {
-    const block = this.#editor?.block;
-    if (!block) throw new Error(this.text.noBlock);
-    return block;
+  /** With the reader's edit. */
+  protected get code(): string | undefined {
+    return this.#edit?.text;
   }
 
-  protected override update(changed: PropertyValues): void {
-    const [wasRunning, { isRunning }] = [this.#wasRunning, this];
-    this.#wasRunning = isRunning;
-    // The book's build sets the attribute.
-    if (!this.hasResult || !this.command.hasAttribute("data-picture")) this.#still = undefined;
-    else if (isRunning || wasRunning || !this.#still)
-      this.#still = (this.copy ?? this.#playground)?.still() ?? this.#still;
-    super.update(changed);
-    if (this.#still && isRunning !== wasRunning) this.#revealResult();
+  protected get isEdited(): boolean {
+    return this.#edit?.isChanged ?? false;
+  }
+
+  /** Whether it has run on a copy of a lesson at its current step. */
+  protected get isOnCopy(): boolean {
+    return this.#run?.copy?.opening.stopsAtEvent !== undefined;
+  }
+
+  /** The page as it is now, and this block in it. */
+  protected locate(): [Chapter, Block] {
+    const chapter = pageChapter(this.command.getRootNode() as ParentNode);
+    const block = chapter.blocks.find((block) => preOf(block) === this.#edit?.block.pre);
+    if (!block) throw new Error(this.text.noBlock);
+    return [chapter, block];
+  }
+
+  override render(): TemplateResult {
+    const [{ text, failure }, isEditing, stepped, run] = [this, this.#edit?.isOpen, this.stepped(), this.#run];
+    const isOutOfOrder = run?.wasInOrder === false && (this.hasFailed || failure !== "") && !stepped;
+    return html`<div class="scene">
+        ${stepped ?? this.#editor()}
+        <div class="result">
+          <div class="buttons" lang=${languageOf(this)}>
+            ${this.buttons()} ${isEditing || stepped ? nothing : this.button(text.edit, () => this.edit(), "link")}
+            ${(isEditing || this.hasResult) && !stepped ? this.button(text.reset, this.#resetPage, "link") : nothing}
+            ${stepped ? nothing : this.#editStatus()} ${this.#engine.render(languageOf(this), () => undefined)}
+          </div>
+          ${run?.stage} ${this.below()} ${failure ? html`<p role="alert">${failure}</p>` : nothing}
+          ${isOutOfOrder ? html`<p class="out-of-order">${text.outOfOrder} ${this.button(text.runEarlier, this.#runEarlier)}</p>` : nothing}
+        </div>
+      </div>
+      <div @step-ready=${stopPropagation} @step-change=${stopPropagation} @step-error=${stopPropagation}>
+        ${run?.copy}
+      </div>`;
+  }
+
+  protected override updated(): void {
+    const isReplaced = this.renderRoot.querySelector("step-java, step-block-editor") !== null;
+    this.#hide(isReplaced ? (this.#edit?.block.frame as HTMLElement | undefined) : undefined);
+    const wasRunning = this.#wasRunning;
+    this.#wasRunning = this.isRunning();
+    if (this.#wasRunning !== wasRunning && this.hasResult && !this.stepped()) this.#revealResult();
+  }
+
+  #hide(frame: HTMLElement | undefined): void {
+    if (frame === this.#hidden) return;
+    for (const name of Object.keys(HIDDEN)) this.#hidden?.style.removeProperty(name);
+    for (const [name, value] of Object.entries(HIDDEN)) frame?.style.setProperty(name, value, "important");
+    this.#hidden = frame;
   }
 
   /** Unless the reader has scrolled away from the block. */
   #revealResult(): void {
     const buttons = this.renderRoot.querySelector(".buttons")?.getBoundingClientRect();
-    if (buttons && buttons.bottom > 0 && buttons.top < innerHeight) this.scrollIntoView({ block: "nearest" });
+    if (buttons && buttons.bottom > 0 && buttons.top < innerHeight)
+      this.renderRoot.querySelector(".result")?.scrollIntoView({ block: "nearest" });
   }
 
-  override render(): TemplateResult {
-    const [{ text, failure }, isEditing] = [this, this.#editor?.isOpen];
-    return html`${this.above()}
-      <div class="buttons" lang=${languageOf(this)}>
-        ${this.buttons()} ${isEditing ? nothing : this.button(text.edit, () => this.edit(), "link")}
-        ${isEditing || this.hasResult ? this.button(text.reset, this.#resetPage, "link") : nothing}
-        ${this.#editStatus()} ${this.#engine.render(languageOf(this), () => undefined)}
-      </div>
-      ${this.#still && html`<step-still-picture .still=${this.#still} .language=${languageOf(this)}></step-still-picture>`}
-      ${this.below()} ${failure ? html`<p role="alert">${failure}</p>` : nothing}
-      <div @step-ready=${stopPropagation} @step-change=${stopPropagation} @step-error=${stopPropagation}>
-        ${this.copy}
-      </div>`;
+  #editor(): unknown {
+    const edit = this.#edit;
+    if (!edit?.isOpen || !this.isEditorLoaded) return nothing;
+    return html`<step-block-editor
+      .text=${edit.text}
+      .isJava=${edit.block.language === "java"}
+      .check=${this.check}
+      .listener=${this.#editorListener}
+      .language=${languageOf(this)}
+      @keydown=${stopPropagation}
+    ></step-block-editor>`;
   }
+
+  readonly #editorListener = {
+    run: (): void => void (this.isRunning() || this.attempt(() => this.start())),
+    changed: (text: string): void => {
+      if (this.#edit) this.#edit.text = text;
+      this.requestUpdate();
+    },
+  };
 
   #editStatus(): unknown {
-    const [editor, { text }] = [this.#editor, this];
-    return html`${editor?.canRestore ? this.button(text.restoreEdit, () => this.edit(editor.takeBackup()), "link") : nothing}
-    ${editor?.isChanged ? html`<span>${editor.isSaved ? text.edited : text.editNotSaved}</span>` : nothing}`;
+    const [edit, { text }] = [this.#edit, this];
+    return html`${edit?.canRestore ? this.button(text.restoreEdit, () => this.edit(edit.takeBackup()), "link") : nothing}
+    ${edit?.isChanged ? html`<span>${edit.isSaved ? text.edited : text.editNotSaved}</span>` : nothing}`;
   }
 
   protected readonly button = (label: unknown, act: () => unknown, style = ""): TemplateResult =>
@@ -216,57 +273,59 @@ export abstract class BlockControls extends LitElement {
     }
   }
 
-  protected openPlayground(): Promise<StepPlayground> {
-    return this.waitFor(this.#open());
+  protected openPlayground(args?: string[]): Promise<StepPlayground> {
+    const located = this.locate();
+    const padding = parseFloat(getComputedStyle(document.documentElement).scrollPaddingTop) || 0;
+    this.style.setProperty("--header", `${HEADER_PX - padding}px`);
+    // The engine's download takes longest, so it starts first. The playground reports a failure.
+    loadEngine().catch(() => undefined);
+    const listener = { discarded: () => this.clear(), rerun: () => void this.attempt(() => this.start()) };
+    return this.waitFor(
+      loadChunk(import("./block-run.js")).then(({ BlockRun }) =>
+        (this.#run ??= new BlockRun(this, listener)).open(...located, args),
+      ),
+    );
   }
 
-  async #open(): Promise<StepPlayground> {
-    const lab = blockCluster(this.command, this.command.for, this.text);
-    lab.addEventListener("step-change", this.#discardCopy);
-    this.#hasStepChanged = false;
-    const playground = await lab.loadPlayground();
-    [this.copy, this.#playground] = playground.isConnected ? [undefined, playground] : [playground, undefined];
-    await this.updateComplete;
-    await playground.whenOpen();
-    return this.copy && this.#hasStepChanged ? this.#open() : playground;
-  }
-
-  /** Its output would no longer match the lesson's picture. */
-  readonly #discardCopy = async (): Promise<void> => {
-    this.#hasStepChanged = true;
-    if (!this.copy || this.starting) return;
-    this.copy = undefined;
-    // Removing the copy reports its last output.
-    await this.updateComplete;
-    this.clear();
+  readonly #runEarlier = async (): Promise<void> => {
+    const run = this.#run;
+    if (!run) return;
+    const affected = [...connected].filter(
+      (other) => other === this || (run.shared && other.#run?.shared === run.shared),
+    );
+    await this.waitFor(run.runEarlier(...this.locate())).finally(() => affected.forEach((other) => other.clear()));
+    await this.start();
   };
 
-  protected edit(replacement?: string): void {
-    const { code } = this.block;
-    if (replacement === undefined) this.#editor?.open();
-    else this.#editor?.replaceText(replacement);
-    code.focus();
+  async #loadEditor(): Promise<void> {
+    await loadChunk(import("./block-editor.js"));
+    this.isEditorLoaded = true;
   }
 
-  readonly #editorKeydown = (event: KeyboardEvent): void => {
-    stopPropagation(event);
-    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
-    event.preventDefault();
-    if (!this.isRunning) void this.attempt(() => this.start());
-  };
+  protected async edit(replacement?: string): Promise<void> {
+    const edit = this.#edit;
+    if (!edit) throw new Error(this.text.noBlock);
+    if (replacement === undefined) edit.open();
+    else edit.text = replacement;
+    await this.#loadEditor();
+    this.requestUpdate();
+    await this.updateComplete;
+    this.renderRoot.querySelector<HTMLElement>("step-block-editor")?.focus();
+  }
 
   /** The blocks depend on each other's results, so all of them start over, with their clusters. */
   readonly #resetPage = async (): Promise<void> => {
-    const playgrounds = new Set([...connected].flatMap((controls) => controls.#playground ?? []));
+    const playgrounds = new Set([...connected].flatMap((controls) => controls.#run?.shared ?? []));
     for (const playground of playgrounds) await playground.startOver();
-    for (const controls of connected) controls.#reset();
+    await Promise.all([...connected].map((controls) => controls.#reset()));
   };
 
-  #reset(): void {
-    this.#editor?.reset();
-    this.copy = this.#playground = undefined;
+  async #reset(): Promise<void> {
+    this.#edit?.reset();
+    await this.#run?.close();
     this.clear();
     this.failure = "";
+    this.requestUpdate();
   }
 }
 

@@ -1,6 +1,6 @@
 // Which lab of the page an element in the text refers to.
 
-import { fileName } from "../lab/source.js";
+import { labsNamed } from "../chapter/labs.js";
 import type { StepLab } from "../lab/step-lab.js";
 import type { ProseMessages } from "../messages/prose.js";
 
@@ -10,16 +10,23 @@ export function labsAround(element: Element): StepLab[] {
 
 /** `name` is the id of a lab, or else its experiment or file. Without one, the nearest lab on the screen is taken. */
 export function findLab(from: Element, name: string, text: ProseMessages): StepLab {
-  const labs = labsAround(from);
-  const named = labs.filter(({ id }) => id === name);
-  const candidates = !name ? labs : named.length > 0 ? named : labs.filter((lab) => experimentOf(lab) === name);
-  const [nearest] = candidates.toSorted((one, other) => distance(from, one) - distance(from, other));
-  if (nearest) return nearest;
-  throw new Error(text.noLab(name, labs.map((lab) => lab.id || experimentOf(lab)).filter(Boolean)));
+  const named = labsNamed(labsAround(from), name, text);
+  return named.reduce((nearest, lab) => (distance(from, lab) < distance(from, nearest) ? lab : nearest));
 }
 
-function experimentOf({ experiment, src, baseURI }: StepLab): string {
-  return experiment || (src ? fileName(new URL(src, baseURI)) : "");
+/** The lab in the other column of a page that has two. */
+export function labBeside(element: Element): StepLab | undefined {
+  const own = element.getBoundingClientRect();
+  return labsAround(element).find((lab) => {
+    const { left, right, width } = lab.getBoundingClientRect();
+    return width > 0 && (left >= own.right || right <= own.left) && distance(element, trackOf(lab) ?? lab) === 0;
+  });
+}
+
+/** The element within which a sticky one moves. */
+function trackOf(element: Element): Element | null {
+  const parent = element.parentElement;
+  return parent && getComputedStyle(element).position !== "sticky" ? trackOf(parent) : parent;
 }
 
 function distance(from: Element, lab: Element): number {

@@ -4,7 +4,7 @@ import { unchangedBranch } from "../lab/branches.js";
 import { highlightNamed } from "../lab/names.js";
 import type { Player } from "../lab/player.js";
 import { reveal } from "../lab/reveal.js";
-import { parseKnobs, parseStep, parseView } from "../lab/source.js";
+import { parseKnobs, parseStep, parseView } from "../lab/attributes.js";
 import type { StepLab } from "../lab/step-lab.js";
 import { knobsOf, type Knobs } from "../lab/storyboards.js";
 import { labMessages } from "../messages/lab.js";

@@ -4,31 +4,29 @@
 import { css, html, nothing, type TemplateResult } from "lit";
 import { state } from "lit/decorators.js";
 
+import { compileBlock, programName } from "../chapter/listings.js";
 import { customElement } from "../custom-element.js";
 import { loadJava, type CompileError, type JavaCheck, type Source } from "../engine/index.js";
+import { loadChunk } from "../engine/load.js";
 import { javaMessages } from "../messages/java.js";
 import { languageOf } from "../messages/language.js";
 import { withInlineCode } from "../playground/inline-code.js";
-import { isAlive, startButtons, type JavaPrograms } from "../playground/java-programs.js";
-import type { JavaWatcher, StepPlayground } from "../playground/playground.js";
+import { startButtons, type JavaPrograms } from "../playground/java-programs.js";
+import type { StepPlayground, Watcher } from "../playground/playground.js";
+import { isAlive, programProblems } from "../playground/processes.js";
+import { positionText } from "../views/java/position.js";
 import { preparationStyles, preparationView } from "../views/java/preparation.js";
 import "../views/java/process-view.js";
 import type { StepJava } from "../views/java/process-view.js";
-import { completeFiles, javaOutput, positionText, resultStyles } from "../views/java/results.js";
+import { completeFiles, javaOutput, resultStyles } from "../views/java/results.js";
 import { BlockControls } from "./block-controls.js";
-import { programName, sourcesOf } from "./java-blocks.js";
-
-/** Without `display`, with which the host's tabs select a block. */
-const HIDDEN = { position: "fixed", visibility: "hidden" };
 
 @customElement("step-java-controls")
-export class JavaControls extends BlockControls implements JavaWatcher {
-  /** Of the last compilation. */
-  @state() private check: JavaCheck | undefined;
+export class JavaControls extends BlockControls implements Watcher {
   @state() private files: Source[] | undefined;
   #watched: StepPlayground | undefined;
-  /** It stays when the listing is edited, so that the next start replaces the program. */
   #name = "";
+  #wasStepped = false;
   readonly #args: string[] = [];
 
   static override styles = [
@@ -37,7 +35,6 @@ export class JavaControls extends BlockControls implements JavaWatcher {
     preparationStyles,
     css`
       step-java {
-        max-height: 480px;
         margin-bottom: 6px;
       }
       ul {
@@ -68,8 +65,15 @@ export class JavaControls extends BlockControls implements JavaWatcher {
     return this.#programs?.process(this.#name) !== undefined && this.#programs.isStepped(this.#name);
   }
 
-  get isRunning(): boolean {
+  isRunning(): boolean {
+    if (this.command.as) return this.#watched?.run?.controls.programsEnded === false;
     return isAlive(this.#programs?.process(this.#name));
+  }
+
+  protected override get hasFailed(): boolean {
+    const process = this.#programs?.process(this.#name);
+    const isStarved = process?.waitingConsumers.length && process.idle.length > 0;
+    return process !== undefined && (Boolean(isStarved) || programProblems(process, "en").length > 0);
   }
 
   protected override get hasResult(): boolean {
@@ -78,20 +82,19 @@ export class JavaControls extends BlockControls implements JavaWatcher {
 
   override disconnectedCallback(): void {
     super.disconnectedCallback();
-    if (this.isRunning) void this.attempt(() => this.#programs?.stop(this.#name));
+    if (this.isRunning()) void this.attempt(() => this.#programs?.stop(this.#name));
     this.clear();
   }
 
   protected override clear(): void {
-    this.#watched?.javaWatchers.delete(this);
+    this.#watched?.watchers.delete(this);
     this.#watched = this.check = this.files = undefined;
     this.requestUpdate();
   }
 
   /** Undefined if it has errors. */
   async #compile(): Promise<JavaCheck | undefined> {
-    const { checkJava } = await this.waitFor(loadJava());
-    this.check = checkJava(...sourcesOf(this.block, this.#args));
+    this.check = compileBlock(await this.waitFor(loadJava()), ...this.locate(), this.#args);
     return this.check.errors.length > 0 ? undefined : this.check;
   }
 
@@ -102,50 +105,39 @@ export class JavaControls extends BlockControls implements JavaWatcher {
   }
 
   async #run(sources: Source[], steps = false): Promise<void> {
-    const [{ check }, playground] = [this, await this.openPlayground()];
+    const [{ check, command }, name] = [this, programName(...this.locate(), javaMessages[languageOf(this)].listing)];
+    if (command.as) await this.waitFor(loadChunk(import("./scenario-result.js")));
+    const playground = await this.openPlayground(this.#args);
     this.clear();
-    this.check = check;
-    this.#name ||= programName(this.block, javaMessages[languageOf(this)].listing);
-    (this.#watched = playground).javaWatchers.add(this);
-    await playground.java?.start(this.#name, sources, steps);
-  }
-
-  protected override edit(replacement?: string): void {
-    this.#programs?.leaveSteps(this.#name);
-    this.#showPageListing(true);
-    super.edit(replacement);
+    [this.check, this.#name] = [check, name];
+    (this.#watched = playground).watchers.add(this);
+    await (command.as ? playground.java?.begin(name, steps) : playground.java?.start(name, sources, steps));
   }
 
   protected override updated(): void {
-    const wasStepped = this.#hidden !== undefined;
-    if (this.#watched || wasStepped) this.#showPageListing(!this.#isStepped);
-    if (wasStepped !== this.#isStepped && this.shadowRoot?.activeElement) void this.#showButtons();
+    super.updated();
+    const wasStepped = this.#wasStepped;
+    this.#wasStepped = this.#isStepped;
+    if (wasStepped !== this.#wasStepped && this.shadowRoot?.activeElement) void this.#reveal();
   }
 
   /** The two listings differ in height. */
-  async #showButtons(): Promise<void> {
+  async #reveal(): Promise<void> {
     await this.renderRoot.querySelector<StepJava>("step-java")?.updateComplete;
-    this.renderRoot.querySelector(".buttons")?.scrollIntoView({ block: "nearest" });
+    const [part, block] = this.#isStepped ? ([".scene", "start"] as const) : ([".buttons", "nearest"] as const);
+    this.renderRoot.querySelector(part)?.scrollIntoView({ block, behavior: "instant" });
   }
 
-  #hidden: HTMLElement | undefined;
-
-  #showPageListing(isShown: boolean): void {
-    if (isShown === !this.#hidden) return;
-    for (const name of Object.keys(HIDDEN)) this.#hidden?.style.removeProperty(name);
-    this.#hidden = isShown ? undefined : (this.block.frame as HTMLElement);
-    for (const [name, value] of Object.entries(HIDDEN)) this.#hidden?.style.setProperty(name, value, "important");
-  }
-
-  protected override above(): unknown {
+  protected override stepped(): TemplateResult | undefined {
     const programs = this.#programs;
     return programs && this.#isStepped
       ? html`<step-java
+          in-text
           .process=${programs.process(this.#name)}
           .breakpoints=${programs.breakpoints(this.#name)}
           .language=${languageOf(this)}
         ></step-java>`
-      : nothing;
+      : undefined;
   }
 
   protected override buttons(): TemplateResult {
@@ -154,8 +146,8 @@ export class JavaControls extends BlockControls implements JavaWatcher {
       const check = this.files ? undefined : await this.#compile();
       this.files = check && (await loadJava()).jvmFiles(check.sources);
     };
-    return html`${this.#programs?.buttons(this.#name, start, this.button, language) ?? startButtons(start, this.button, language)}
-    ${this.button(javaMessages[language].completeFile, toggleFiles, "link")}`;
+    return html`${this.#programs?.buttons(this.#name, start, this.button, language, false) ?? startButtons(start, this.button, language)}
+    ${this.#isStepped ? nothing : this.button(javaMessages[language].completeFile, toggleFiles, "link")}`;
   }
 
   protected override below(): TemplateResult {
@@ -181,7 +173,8 @@ export class JavaControls extends BlockControls implements JavaWatcher {
     ${
       programs && process && (errors.length === 0 || isAlive(process))
         ? html`${javaOutput(process, programs.isPlaying, language)}
-            <p class="interpreter">${text.interpreter} ${this.copy ? this.text.onCopy : nothing}</p>`
+            ${this.command.as ? html`<step-scenario-result .playground=${this.#watched} .client=${this.#name} .isEdited=${this.isEdited} .isCurrent=${process.files[0]?.text === this.code} .language=${language}></step-scenario-result>` : nothing}
+            <p class="interpreter">${text.interpreter} ${this.isOnCopy ? this.text.onCopy : nothing}</p>`
         : nothing
     }`;
   }
@@ -189,12 +182,12 @@ export class JavaControls extends BlockControls implements JavaWatcher {
   #error(error: CompileError, sources: Source[]): TemplateResult {
     const [language, { source, message, correction }] = [languageOf(this), error];
     const text = javaMessages[language];
-    const correct = (corrected: string) => (): Promise<unknown> => {
-      this.edit(corrected);
+    const correct = (corrected: string) => async (): Promise<unknown> => {
+      await this.edit(corrected);
       return correction?.needsEdit ? this.#compile() : this.start();
     };
     // A correction would replace what the reader has typed since the compilation.
-    const isCurrent = source === 0 && this.isConnected && sources[0]?.text === this.block.text;
+    const isCurrent = source === 0 && sources[0]?.text === this.code;
     // A page's listing rarely has line numbers.
     const line = sources[source]?.text.split("\n")[error.line - 1]?.trim();
     return html`<li>

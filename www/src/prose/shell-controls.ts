@@ -30,12 +30,16 @@ export class ShellControls extends BlockControls {
     `,
   ];
 
-  get isRunning(): boolean {
+  isRunning(): boolean {
     return this.output?.running ?? false;
   }
 
   protected override get hasResult(): boolean {
     return this.output !== undefined;
+  }
+
+  protected override get hasFailed(): boolean {
+    return this.output?.hasFailed ?? false;
   }
 
   override disconnectedCallback(): void {
@@ -47,7 +51,7 @@ export class ShellControls extends BlockControls {
     this.output = this.#run = undefined;
   }
 
-  protected override async start(commands = this.block.text): Promise<void> {
+  protected override async start(commands = this.code ?? ""): Promise<void> {
     this.#run = (await this.openPlayground()).runBlock(commands, {
       show: (output) => (this.output = output),
       refused: (message) => (this.failure = message),
@@ -55,7 +59,7 @@ export class ShellControls extends BlockControls {
   }
 
   protected override buttons(): TemplateResult {
-    return this.isRunning
+    return this.isRunning()
       ? this.button(this.text.stop, () => this.#run?.stop(), "primary")
       : this.button(html`${icon("play")}${this.text.run}`, () => this.start(), "primary");
   }
@@ -75,7 +79,7 @@ export class ShellControls extends BlockControls {
       </div>
       ${editing ? fileEditor(editing, language, (line) => this.#run?.enter(line)) : nothing}
       ${shown.every((line) => line.text === "") && !prompt && !editing ? html`<p>${running ? text.running : text.noOutput}</p>` : nothing}
-      ${this.copy && !running ? html`<p>${text.onCopy}</p>` : nothing}
+      ${this.isOnCopy && !running ? html`<p>${text.onCopy}</p>` : nothing}
       ${
         prompt
           ? html`<form class="entry" @submit=${this.#enter}>

@@ -3,6 +3,7 @@
 import { LitElement, css, html, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
+import { ALL_BLOCKS } from "../chapter/attributes.js";
 import { CodeBlock } from "../code-block.js";
 import { customElement } from "../custom-element.js";
 import { loadChunk } from "../engine/load.js";
@@ -15,7 +16,8 @@ import { hostHydrated } from "./hydration.js";
 
 @customElement("step-command")
 export class StepCommand extends LitElement implements StepCommandElement {
-  @property() for = "";
+  @property({ reflect: true, useDefault: true }) for = "";
+  @property({ reflect: true, useDefault: true }) as = "";
   /** Set where the element stands after its block, so that the host's markup stays as it is. */
   pre: HTMLElement | undefined;
   @state() private failure = "";
@@ -57,9 +59,6 @@ export class StepCommand extends LitElement implements StepCommandElement {
     return html`<slot></slot>${controls}`;
   }
 }
-
-/** On any element of the page, or on the script, this gives each Kafka block inside it a <step-command>. */
-export const ALL_BLOCKS = "data-step-commands";
 
 /** A router can add the attribute and the blocks at any time. */
 function watchBlocks(): void {

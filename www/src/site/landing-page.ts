@@ -2,7 +2,7 @@
 // host page.
 
 import { keepLabToken } from "../lab/lab-token.js";
-import { DEFAULT_PLAYGROUND } from "../lab/source.js";
+import { DEFAULT_PLAYGROUND } from "../lab/attributes.js";
 import { languageOf } from "../messages/language.js";
 import { siteMessages } from "../messages/site.js";
 import { loadCatalog } from "./catalog.js";

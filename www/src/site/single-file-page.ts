@@ -4,10 +4,6 @@ import "./single-file-assets.js";
 import "../main.js";
 import { requestedExperiment } from "./location.js";
 
-// An attribute can hold any text. A <script> in the markup could not hold `</script>`.
-for (const lab of document.querySelectorAll<HTMLElement>("step-lab[data-toml]"))
-  lab.append(Object.assign(document.createElement("script"), { type: "application/toml", text: lab.dataset["toml"] }));
-
 if (document.querySelector("step-index")) void import("./landing-page.js");
 
 if (document.body.hasAttribute("data-report")) {

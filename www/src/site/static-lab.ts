@@ -10,7 +10,7 @@ import { DEFAULT_SPACE, labStyles, labTemplate } from "../lab/lab-template.js";
 import { stepList } from "../lab/narration.js";
 import { Player, isSceneView } from "../lab/player.js";
 import { Run } from "../lab/run.js";
-import { parseKnobs, parseSeed, parseStep, parseView } from "../lab/source.js";
+import { parseKnobs, parseSeed, parseStep, parseView } from "../lab/attributes.js";
 import { StoredRun } from "../lab/stored-run.js";
 import { Storyboards, type Knobs } from "../lab/storyboards.js";
 import { labMessages } from "../messages/lab.js";

@@ -9,7 +9,7 @@ import { exerciseNames, experimentNames } from "../engine/assets.js";
 import { loadChunk } from "../engine/load.js";
 import { messageOf } from "../error-message.js";
 import type { LabStatus } from "../lab/element.js";
-import { DEFAULT_PLAYGROUND } from "../lab/source.js";
+import { DEFAULT_PLAYGROUND } from "../lab/attributes.js";
 import "../lab/step-lab.js";
 import { labMessages } from "../messages/lab.js";
 import { languageOf, type Language } from "../messages/language.js";

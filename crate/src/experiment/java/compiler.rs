@@ -9,7 +9,7 @@ use std::sync::{Arc, OnceLock};
 use super::Config;
 use super::customary::{Analysis, Customs, Runtime, client_kind, plain_context};
 use super::demos::{Demo, demos};
-use super::settings::{ListedSetting, listed_settings};
+use super::settings::{ListedSetting, listed_settings, set_key};
 use crate::experiment::ClientKind;
 use crate::java::{Bytecode, CompileError, Completion, Library, Source, offer_repair};
 use crate::message::{Message, message};
@@ -43,6 +43,8 @@ pub(crate) struct Compilation {
     /// It reads the arguments of `main`.
     pub takes_arguments: bool,
     pub settings: Vec<ListedSetting>,
+    /// Those that it puts into any map of settings.
+    pub own_keys: Vec<String>,
     /// Empty if it can run.
     pub demos: Vec<Demo>,
     pub(super) customs: Customs,
@@ -82,6 +84,7 @@ impl Compilation {
             has_tests: analysis.tests.is_some(),
             takes_arguments: analysis.can_run() && (usage.reads_arguments || customs.names.contains(&"args")),
             settings,
+            own_keys: usage.references.iter().filter_map(set_key).map(String::from).collect(),
             demos: if analysis.can_run() { Vec::new() } else { demos(outline, usage) },
             customs,
             input: Arc::clone(input),
@@ -166,4 +169,9 @@ pub(crate) fn library_classes() -> Result<BTreeMap<String, crate::ordered::BTree
         }
         packages
     })
+}
+
+/// A program that consumes and produces may be declared as either.
+pub(crate) fn can_be_drawn_as(found: ClientKind, declared: ClientKind) -> bool {
+    found == declared || (found.is_consumer() && declared == ClientKind::Producer)
 }

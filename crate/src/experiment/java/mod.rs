@@ -1,5 +1,6 @@
 //! An experiment's programs in Java: those that are written in it, and the translation of the others.
 
+mod binding;
 mod compiler;
 mod customary;
 mod demos;
@@ -7,11 +8,12 @@ mod listing;
 mod settings;
 mod supply;
 
+pub(crate) use self::binding::ClientListing;
 use self::compiler::compile;
 pub(crate) use self::compiler::completions;
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use self::compiler::library_classes;
-pub(crate) use self::compiler::{Compilation, executable, jvm_files};
+pub(crate) use self::compiler::{Compilation, can_be_drawn_as, executable, jvm_files};
 pub use self::listing::JavaCheck;
 pub(crate) use self::listing::needed;
 pub(crate) use self::supply::first_line;

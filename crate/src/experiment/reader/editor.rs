@@ -99,7 +99,7 @@ pub fn vocabulary() -> Vocabulary {
 pub(crate) fn diagnose(text: &str, catalog: Option<Catalog<'_>>) -> Vec<Diagnostic> {
     const FILE: &str = "experiment.toml";
     let offset = |byte: usize| text[..byte].encode_utf16().count() as u32;
-    let checked = check_lesson("", FILE, text, catalog);
+    let checked = check_lesson("", FILE, text, catalog, &[]);
     let is_warning = checked.is_ok();
     let diagnostic = |error: ReadError| {
         let (range, text) =

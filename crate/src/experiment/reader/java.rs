@@ -2,8 +2,8 @@
 
 use super::section::Section;
 use super::source::{At, Source};
-use crate::experiment::java::executable;
-use crate::experiment::{Client, ClientKind};
+use crate::experiment::Client;
+use crate::experiment::java::{can_be_drawn_as, executable};
 use crate::java::{self, CompileError};
 use crate::message::message;
 use crate::node::Duration;
@@ -56,7 +56,9 @@ pub(super) fn read<'a>(
     let producer = section.given("use", Section::text).map(|name| name.value.to_owned());
     // A knob switches it off with the empty name.
     let producer = producer.filter(|name| !name.is_empty());
-    if !section.has("java") {
+    let awaits_listing =
+        !section.has("java") && !section.has("program") && client.is_some_and(|it| source.listed.contains(&it.name));
+    if !section.has("java") && !awaits_listing {
         for key in DEPENDENT_KEYS.into_iter().filter(|key| section.has(key)) {
             source.report_at(section.byte_of(key), message!("file-needs-java", key));
         }
@@ -65,7 +67,7 @@ pub(super) fn read<'a>(
     } else if stop_at.is_some_and(|stop_at| stop_at <= start_at) {
         source.report_at(section.byte_of("stop_at"), message!("file-java-stops-early"));
     }
-    let (parts, client) = (listing?, client?);
+    let (parts, client) = (listing.or_else(|| awaits_listing.then(Vec::new))?, client?);
     let file = |text: &str, setup| java::Source::new(format!("{}.java", client.name), text, setup);
     let mut files =
         vec![file(&parts.iter().map(|part| part.value).collect::<String>(), setup.map_or("", |setup| setup.value))];
@@ -81,12 +83,14 @@ pub(super) fn read<'a>(
     let fixed = fixed.into_iter().filter_map(setting).collect();
     let records = |name: &str| (name.to_owned(), QueryKind::Records);
     let mut kept: Vec<_> = handle_as.iter().map(|name| records(name.value)).collect();
-    match executable(&files, &client.config, &fixed) {
-        Ok(code) if !can_be_drawn_as(code.kind, client.kind) => {
+    match (!awaits_listing).then(|| executable(&files, &client.config, &fixed)).transpose() {
+        Ok(Some(code)) if !can_be_drawn_as(code.kind, client.kind) => {
             let message = message!("file-java-kind", kind = client.kind.name(), found = code.kind.name());
             source.report_at(section.byte_of("kind"), message);
         }
-        Ok(code) if kept.is_empty() && code.calls_handle => kept.push(records(HANDLED)),
+        Ok(code) if kept.is_empty() && code.as_ref().is_none_or(|code| code.calls_handle) => {
+            kept.push(records(HANDLED))
+        }
         Ok(_) => {}
         Err(errors) => {
             for CompileError { source: index, line, column, message, .. } in errors {
@@ -139,9 +143,4 @@ fn part_with<'a>(parts: &[At<&'a str>], mut line: u32) -> Option<(At<&'a str>, u
         }
     }
     Some((*last, line))
-}
-
-/// A program that consumes and produces may be declared as either.
-fn can_be_drawn_as(found: ClientKind, declared: ClientKind) -> bool {
-    found == declared || (found.is_consumer() && declared == ClientKind::Producer)
 }

@@ -79,17 +79,19 @@ impl<'a> Catalog<'a> {
 /// Reads every variant, and returns the first error that is found. `file` is what errors call the text. Without a
 /// catalog, built-in twins are an error and `full_size` is not checked.
 pub(crate) fn read_lesson(name: &str, file: &str, text: &str, catalog: Option<Catalog<'_>>) -> Read<Lesson> {
-    read_with(name, file, text, catalog, |document| document.lesson()).map_err(|mut errors| errors.swap_remove(0))
+    read_with(name, file, text, catalog, &[], |document| document.lesson()).map_err(|mut errors| errors.swap_remove(0))
 }
 
-/// As [`read_lesson`], with all errors in the order of the file.
+/// As [`read_lesson`], with all errors in the order of the file. The `listed` clients need no program: give them
+/// theirs with [`Lesson::with_listings`].
 pub(crate) fn check_lesson(
     name: &str,
     file: &str,
     text: &str,
     catalog: Option<Catalog<'_>>,
+    listed: &[String],
 ) -> Result<Lesson, Vec<ReadError>> {
-    read_with(name, file, text, catalog, |document| document.lesson()).map_err(|mut errors| {
+    read_with(name, file, text, catalog, listed, |document| document.lesson()).map_err(|mut errors| {
         errors.shared_sort_by_key(|error| (error.file != file, error.line, error.column));
         errors
     })
@@ -98,7 +100,7 @@ pub(crate) fn check_lesson(
 /// Reads only the default variant, which is cheaper. An error that affects only other variants is not reported.
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) fn read_default(name: &str, file: &str, text: &str, catalog: Option<Catalog<'_>>) -> Read<Experiment> {
-    let default = read_with(name, file, text, catalog, |document| {
+    let default = read_with(name, file, text, catalog, &[], |document| {
         document.source.recover(document.variant(&document.knobs.defaults()))
     });
     default.map(|(variant, _)| variant.experiment).map_err(|mut errors| {
@@ -113,10 +115,11 @@ fn read_with<T>(
     file: &str,
     text: &str,
     catalog: Option<Catalog<'_>>,
+    listed: &[String],
     read: impl FnOnce(&Document<'_>) -> Option<T>,
 ) -> Result<T, Vec<ReadError>> {
     let (text, errors, warnings) = (normalize(text), RefCell::default(), RefCell::default());
-    let source = Source { file, text: &text, errors: &errors, warnings: &warnings };
+    let source = Source { file, text: &text, listed, errors: &errors, warnings: &warnings };
     let value = Document::parse(name, source, catalog).and_then(|document| read(&document));
     match (value, errors.take()) {
         (_, errors) if !errors.is_empty() => {

@@ -2,6 +2,7 @@
 
 use super::section::{Config, without_positions};
 use super::source::{At, Source};
+use crate::config::is_small_segment;
 use crate::config::{BrokerConfigs, ServerConfig, TOPIC_KEYS, check_topic_configs};
 use crate::experiment::config::misplaced_group_key;
 use crate::experiment::{Client, ClientConfig, Experiment, InvalidConfig, Role, ServerNode};
@@ -69,7 +70,11 @@ impl Checker<'_> {
             let setting = error.keys.iter().find_map(|key| remaining.remove(key));
             let byte = setting.as_ref().map_or(config.byte, |setting| setting.byte);
             if self.reported.insert(byte) {
-                self.source.report_at(byte, error.message);
+                let small =
+                    error.keys.first().zip(setting.as_ref()).filter(|(key, it)| is_small_segment(key, &it.value));
+                let advised =
+                    small.map(|(_, it)| message!("file-small-segments", message = error.message, value = it.value));
+                self.source.report_at(byte, advised.unwrap_or(error.message));
             }
             setting?;
         }

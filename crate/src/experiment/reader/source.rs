@@ -29,6 +29,8 @@ impl At<String> {
 pub(super) struct Source<'a> {
     pub file: &'a str,
     pub text: &'a str,
+    /// The clients whose programs are Java listings outside the file.
+    pub listed: &'a [String],
     pub errors: &'a RefCell<Vec<ReadError>>,
     /// Mistakes that do not keep the file from running.
     pub warnings: &'a RefCell<Vec<ReadError>>,

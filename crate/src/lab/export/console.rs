@@ -52,7 +52,11 @@ impl Export<'_> {
     fn translate_console(&mut self, ConsoleEvent { at, terminal, kind }: &ConsoleEvent) -> Vec<Control> {
         let clients = &mut self.consoles.clients;
         match kind {
-            ConsoleEventKind::Control(control) => vec![control.clone()],
+            ConsoleEventKind::AddedBroker => vec![Control::AddBroker],
+            ConsoleEventKind::Node { node, command, delay } => {
+                self.faults.add(*at, *node, *command, *delay).unwrap_or_else(|what| self.omit(*at, &what));
+                Vec::new()
+            }
             ConsoleEventKind::Input(text) => {
                 text.lines().filter_map(|line| clients.get(terminal)?.send(line)).collect()
             }

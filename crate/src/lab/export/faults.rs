@@ -16,45 +16,51 @@ struct Outage {
     command: NodeCommand,
     from: Duration,
     lasts: Option<Duration>,
+    dying: Duration,
+    boot: Duration,
 }
 
 #[derive(Default)]
 pub(super) struct NodeFaults(Vec<Outage>);
 
 impl NodeFaults {
-    /// `None` if the command resumes a node that the reader did not pause.
-    pub fn add(&mut self, at: Duration, node: i32, command: NodeCommand) -> Option<()> {
+    /// `delay` is how long the node takes to exit or to boot. The error describes a command that ends nothing of the reader's.
+    pub fn add(&mut self, at: Duration, node: i32, command: NodeCommand, delay: Duration) -> Result<(), String> {
         use NodeCommand::{CutPower, Isolate, Kill, Pause, Reconnect, Resume, ShutDown, Start};
+        let unpaired = || format!("{} node {node}", command.name());
+        let new = Outage { node, command, from: at, lasts: None, dying: Duration::ZERO, boot: Duration::ZERO };
         match command {
-            Resume => return self.end(at, node, &[Pause]),
-            Reconnect => return self.end(at, node, &[Isolate]),
-            // The experiment's own fault took it down. Killing it again has no effect, and gives the start a fault to end.
-            Start if self.end(at, node, &[Kill, ShutDown, CutPower]).is_none() => {
-                self.0.push(Outage { node, command: Kill, from: at, lasts: Some(DOWN_MIN) });
-            }
-            Start => {}
+            Resume => _ = self.end(at, node, &[Pause]).ok_or_else(unpaired)?,
+            Reconnect => _ = self.end(at, node, &[Isolate]).ok_or_else(unpaired)?,
+            Start => match self.end(at, node, &[Kill, ShutDown, CutPower]) {
+                Some(outage) => outage.boot = delay,
+                // The experiment's own fault took it down. Killing it again has no effect, and gives the start a fault to end.
+                None => self.0.push(Outage { command: Kill, lasts: Some(DOWN_MIN), boot: delay, ..new }),
+            },
             Kill | CutPower | ShutDown | Pause | Isolate => {
                 if matches!(command, Kill | CutPower) {
                     self.end(at, node, &[Pause]);
                 }
-                self.0.push(Outage { node, command, from: at, lasts: None });
+                self.0.push(Outage { dying: delay, ..new });
             }
         }
-        Some(())
+        Ok(())
     }
 
-    fn end(&mut self, at: Duration, node: i32, begun_by: &[NodeCommand]) -> Option<()> {
-        let outage = self.0.iter_mut().rfind(|outage| outage.node == node && begun_by.contains(&outage.command))?;
-        outage.lasts.is_none().then(|| outage.lasts = Some(Duration(at.0.saturating_sub(outage.from.0)).max(DOWN_MIN)))
+    fn end(&mut self, at: Duration, node: i32, begun_by: &[NodeCommand]) -> Option<&mut Outage> {
+        let last = self.0.iter_mut().rfind(|outage| outage.node == node && begun_by.contains(&outage.command));
+        let outage = last.filter(|outage| outage.lasts.is_none())?;
+        outage.lasts = Some(Duration(at.0.saturating_sub(outage.from.0)).max(DOWN_MIN));
+        Some(outage)
     }
 
     /// An isolation cuts the links to all other nodes and clients of the experiment.
     pub fn finish(self, experiment: &Experiment) -> Vec<Fault> {
         let mut faults = Vec::new();
-        for Outage { node, command, from, lasts } in self.0 {
+        for Outage { node, command, from, lasts, dying, boot } in self.0 {
             let mut add = |what| faults.push(Fault { begins: When::At(from), what });
             let ends = || Until::After(lasts.unwrap_or(UNENDED));
-            let restart = lasts.map(|lasts| Restart { when: Until::After(lasts), boot: Duration::ZERO });
+            let restart = lasts.map(|lasts| Restart { when: Until::After(lasts), boot });
             let down = |how| FaultKind::Down { node: NodeSelector::Node(node), how, restart };
             match command {
                 NodeCommand::Pause => add(FaultKind::Pause { node: NodeSelector::Node(node), ends: ends() }),
@@ -68,7 +74,7 @@ impl NodeFaults {
                 }
                 NodeCommand::ShutDown => add(down(StopMode::Shutdown)),
                 NodeCommand::CutPower => add(down(StopMode::PowerCut { batches: None })),
-                _ => add(down(StopMode::Kill { dying: Duration::ZERO })),
+                _ => add(down(StopMode::Kill { dying })),
             }
         }
         faults

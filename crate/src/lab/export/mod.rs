@@ -143,7 +143,7 @@ impl<'a> Export<'a> {
             Control::AddBroker => self.add_broker(at),
             Control::StopScenario => return Err("stop the scenario".into()),
             Control::Node { node, command } => {
-                return self.faults.add(at, *node, *command).ok_or_else(|| format!("{} node {node}", command.name()));
+                return self.faults.add(at, *node, *command, Duration::ZERO);
             }
             Control::CreateTopic { name, partitions, replication_factor, config } => {
                 let config: String = config.iter().map(|(key, value)| format!(", {key}={}", word(value))).collect();
@@ -181,7 +181,7 @@ impl<'a> Export<'a> {
                 return self.command_java(at, &program, *command);
             }
             // The console's own history has what these did.
-            Control::Console { .. } | Control::Signal { .. } => {}
+            Control::Console { .. } | Control::ConsoleWithoutDelays { .. } | Control::Signal { .. } => {}
             _ => return self.drive_client(at, control),
         }
         Ok(())
@@ -286,8 +286,8 @@ impl<'a> Export<'a> {
             node.config.extend(pinned.map(|(key, value)| (key.clone(), value.clone())));
         }
         if at > Duration::ZERO {
-            self.faults.add(Duration::ZERO, added.id, NodeCommand::ShutDown);
-            self.faults.add(at, added.id, NodeCommand::Start);
+            self.faults.add(Duration::ZERO, added.id, NodeCommand::ShutDown, Duration::ZERO).ok();
+            self.faults.add(at, added.id, NodeCommand::Start, Duration::ZERO).ok();
             // Otherwise a topic that is created at once may get replicas on it.
             self.operator.push_front(format!("wait until dead_at({}) >= 0", added.id));
         }

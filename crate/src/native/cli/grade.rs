@@ -33,7 +33,7 @@ pub fn execute(Arguments { exercise, file, knobs, json, solution, lang, .. }: Ar
         return Err(Outcome::Wrong(message!("check-exercise-first").text(lang)));
     }
     let wrong = |error: Message| Outcome::Wrong(error.text(lang));
-    let lesson = load(&exercise, lang).map_err(wrong)?;
+    let lesson = load(&exercise, &[], lang).map_err(wrong)?;
     let grade = Grade { lesson: &lesson, variant: knobs.choose(&lesson).map_err(wrong)?, json, language: lang };
     if file.is_empty() {
         return print_output(grade.listing(solution));

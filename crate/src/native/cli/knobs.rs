@@ -24,7 +24,7 @@ impl Knobs {
 
     /// The chosen variant of the experiment with this name or path. Prints the file's warnings in `language`.
     pub fn variant_of(&self, name: &str, language: Language) -> Result<Variant, Message> {
-        self.choose(&experiment::load(name, language)?).cloned()
+        self.choose(&experiment::load(name, &[], language)?).cloned()
     }
 
     pub fn choose<'a>(&self, lesson: &'a Lesson) -> Result<&'a Variant, Message> {

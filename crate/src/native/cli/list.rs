@@ -33,7 +33,7 @@ pub fn execute(Arguments { words, knobs, lang, json }: Arguments) -> Result<(), 
     // Scripts ask for one experiment at a time, and reading all of them takes much longer.
     let lessons = if is_one && json { Vec::new() } else { experiment::all_lessons().map_err(Outcome::wrong)? };
     let listing = Listing { lessons: &lessons, words_file: WORDS_FILE, language: lang };
-    let lesson = is_one.then(|| experiment::load(&query, lang)).transpose().map_err(wrong)?;
+    let lesson = is_one.then(|| experiment::load(&query, &[], lang)).transpose().map_err(wrong)?;
     let chosen = lesson.as_ref().map(|lesson| knobs.choose(lesson).map(|variant| (lesson, &variant.experiment)));
     let entries = match (chosen.transpose().map_err(wrong)?, json) {
         (Some(entry), false) => return print_output(listing.one(entry)),

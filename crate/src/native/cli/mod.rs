@@ -200,7 +200,7 @@ pub fn main() -> ExitCode {
         Command::List(arguments) => list::execute(arguments),
         Command::LogSizes(arguments) => log_sizes::execute(arguments),
         Command::New(arguments) => new::execute(arguments),
-        Command::Run(arguments) if arguments.has_java_files() => return run_java::execute(&arguments),
+        Command::Run(arguments) if arguments.begins_with_java() => return run_java::execute(&arguments),
         Command::Run(arguments) => run::execute(arguments),
         Command::ServerStop(arguments) => server_stop::execute(arguments),
         Command::Simulate(arguments) => simulate::execute(arguments),

@@ -7,11 +7,14 @@ use std::sync::Arc;
 use super::knobs::Knobs;
 use super::run_java::is_java_file;
 use super::{Outcome, print_output, remark};
+use crate::commands::java_run::client_listings;
+use crate::commands::output::escape_controls;
 use crate::commands::report::{self, RunOptions, RunResults};
 use crate::commands::topic_option::parse_topic;
 use crate::experiment::{Ran, Report, RunMode, Variant};
 use crate::lab::RUN_MAX;
 use crate::message::{Argument, Language, Message, message};
+use crate::native::experiment;
 use crate::native::run_mode::{self, Hooks, RunError};
 use crate::node::{Address, Duration, NewTopic};
 use crate::script::syntax::duration;
@@ -21,6 +24,7 @@ Examples:
   steplog run acks-0                            in the simulator
   steplog run my.toml --real                    with broker processes on this machine
   steplog run hello --bootstrap localhost:9092  against a Kafka cluster
+  steplog run my.toml Ledger.java               with a Java file as the program of the client Ledger
   steplog run Producer.java Consumer.java       Java programs, on a simulated broker
 
 Exit status:
@@ -70,19 +74,30 @@ impl Arguments {
         std::iter::once(&self.name).chain(&self.more)
     }
 
-    pub fn has_java_files(&self) -> bool {
-        self.names().any(|name| is_java_file(name))
+    pub fn begins_with_java(&self) -> bool {
+        is_java_file(&self.name)
     }
 
     /// Rejects what only Java files can have.
     fn check_for_experiment(&self) -> Result<(), Message> {
-        match self.more.first() {
+        match self.more.iter().find(|path| !is_java_file(path)) {
+            Some(path) if path.ends_with(".md") => Err(message!("cli-chapter-needs-npm", path)),
             Some(argument) => Err(message!("cli-unexpected-argument", argument)),
             None if self.brokers.is_some() => Err(message!("run-java-option-for-java", option = "--brokers")),
             None if !self.args.is_empty() => Err(message!("run-java-option-for-java", option = "--arg")),
             None if !self.topics.is_empty() => Err(message!("run-java-option-for-java", option = "--topic")),
             None => Ok(()),
         }
+    }
+
+    /// The Java files are the programs of its clients.
+    fn variant(&self) -> Result<Variant, Message> {
+        let (listings, notes) = match self.more.is_empty() {
+            true => Default::default(),
+            false => client_listings(experiment::compile_java(&self.more, &[], self.lang)?)?,
+        };
+        notes.iter().for_each(|note| remark(&escape_controls(&note.text(self.lang))));
+        self.knobs.choose(&experiment::load(&self.name, &listings, self.lang)?).cloned()
     }
 
     fn options(&self) -> RunOptions {
@@ -109,8 +124,7 @@ fn parse_bootstrap(text: &str) -> Result<String, Message> {
 }
 
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
-    let variant =
-        arguments.check_for_experiment().and_then(|()| arguments.knobs.variant_of(&arguments.name, arguments.lang));
+    let variant = arguments.check_for_experiment().and_then(|()| arguments.variant());
     let variant = variant.map_err(|error| Outcome::Wrong(error.text(arguments.lang)))?;
     match (arguments.real, &arguments.bootstrap) {
         (true, _) => run_in_real_time(&arguments, &variant, RunMode::Real),

@@ -12,6 +12,7 @@ use std::fmt;
 
 pub(crate) use self::file::{File, file_at};
 pub(crate) use self::java::compile_java;
+use crate::experiment::java::ClientListing;
 use crate::experiment::reader::{self, Catalog, ReadError};
 use crate::experiment::{Experiment, Lesson};
 use crate::message::{Argument, Language, Message, message};
@@ -118,15 +119,15 @@ pub fn find_lesson(name: &str) -> Result<Lesson, FindError> {
 
 /// As [`find_lesson`], for a command. It prints the file's warnings. The error has all errors of the file, each with its
 /// source line.
-pub(crate) fn load(name: &str, language: Language) -> Result<Lesson, Message> {
+pub(crate) fn load(name: &str, listings: &[ClientListing], language: Language) -> Result<Lesson, Message> {
     let file = File::find(name).map_err(|error| error.to_message())?;
-    let catalog = Some(built_in());
-    let lesson =
-        reader::check_lesson(&file.name, &file.path, &file.text, catalog).map_err(|errors| file.render(&errors))?;
+    let (catalog, listed) = (Some(built_in()), Vec::from_iter(listings.iter().map(|it| it.client.clone())));
+    let lesson = reader::check_lesson(&file.name, &file.path, &file.text, catalog, &listed)
+        .map_err(|errors| file.render(&errors))?;
     for warning in lesson.translated_warnings() {
         file::warn(file.render(&[warning]), language);
     }
-    Ok(lesson)
+    lesson.with_listings(listings)
 }
 
 fn find_with<T>(name: &str, read: ReadFile<T>) -> Result<T, FindError> {

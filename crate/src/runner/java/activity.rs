@@ -24,6 +24,8 @@ pub(crate) struct Activity {
     pub(super) has_ignored_security: bool,
     /// It has read the clock, and has printed something.
     pub(super) may_print_times: bool,
+    /// The first thread besides `main` that an exception has ended, and the exception's class.
+    pub(super) lost_thread: Option<(String, String)>,
     has_polled: bool,
     has_received: bool,
     /// Sorted by call.
@@ -161,13 +163,19 @@ impl Activity {
         lines
     }
 
-    /// What the reader must know, whatever the program has printed.
-    pub fn notices(&self) -> Vec<Message> {
+    /// What has gone wrong, whatever the program has printed.
+    pub fn problems(&self) -> Vec<Message> {
         let mut lines = self.unsent.sentences();
         lines.extend((!lines.is_empty()).then(|| message!("activity-unsent-advice")));
         lines.extend(self.failed_sends.sentences());
         lines.extend((self.has_exited && self.open_transactions > 0).then(|| message!("activity-open-transaction")));
-        lines.extend(self.has_ignored_security.then(|| message!("activity-security-ignored")));
+        lines.extend(self.lost_thread.iter().map(|(thread, class)| message!("activity-uncaught", thread, class)));
+        lines
+    }
+
+    /// What the simulator does differently.
+    pub fn notices(&self) -> Vec<Message> {
+        let mut lines = Vec::from_iter(self.has_ignored_security.then(|| message!("activity-security-ignored")));
         lines.extend((self.may_print_times && self.sent > 0).then(|| message!("activity-times-modelled")));
         lines
     }

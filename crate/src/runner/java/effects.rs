@@ -1,6 +1,7 @@
 //! The native methods behind a fragment's `handle(record)` and `db` (`steplog.app` in `crate/java`), and the
 //! ones that report exceptions.
 
+use super::Activity;
 use super::data::{Arguments, ToData};
 use super::operation::{Effect, Operation};
 use crate::experiment::exercise::LONG_FAULT;
@@ -57,6 +58,7 @@ pub(super) struct Effects<'a, 'b> {
     /// The times of `handle`, which repeat by offset.
     pub processing: &'a [Duration],
     pub failing_call: &'a mut FailingCall,
+    pub activity: &'a mut Activity,
     /// Of the call.
     pub line: Option<u32>,
 }
@@ -75,12 +77,11 @@ impl Effects<'_, '_> {
             "endTransaction" => return self.end_transaction(arguments.take()?).map(Data::Bool),
             "taskFailed" => Operation::TaskFailed(arguments.take()?).note(self.line, self.cx),
             "uncaught" => {
-                Operation::Uncaught {
-                    thread: arguments.take()?,
-                    class: arguments.take()?,
-                    stack_trace: arguments.take()?,
+                let (thread, class): (String, String) = (arguments.take()?, arguments.take()?);
+                if thread != "main" {
+                    self.activity.lost_thread.get_or_insert_with(|| (thread.clone(), class.clone()));
                 }
-                .note(None, self.cx);
+                Operation::Uncaught { thread, class, stack_trace: arguments.take()? }.note(None, self.cx);
             }
             _ => return None,
         }

@@ -70,6 +70,7 @@ impl Host for RunHost<'_, '_> {
         let (mut arguments, line) =
             (Arguments::new(arguments), caller.line.filter(|at| at.source == 0).map(|at| at.line));
         let mut effects = Effects {
+            activity: self.activity,
             cx: self.cx,
             processing: &self.program.processing,
             failing_call: &mut self.state.failing_call,

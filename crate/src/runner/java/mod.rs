@@ -37,6 +37,7 @@ pub(crate) const HOOKS_MAX: Duration = Duration::from_ms(60_000);
 
 /// How much of its standard error the failure of a program quotes.
 const QUOTED_LINES_MAX: usize = 6;
+const EARLIER_RUNS_MAX: usize = 8;
 
 /// What a run mode supplies to its Java programs.
 #[derive(Debug, Clone, Copy, Default)]
@@ -66,6 +67,8 @@ pub(super) struct Java {
     errors: Vec<Message>,
     /// Of its last start.
     output: Output,
+    /// That of the runs which crashed right before this one.
+    earlier_output: Vec<Output>,
     activity: Activity,
 }
 
@@ -109,6 +112,7 @@ impl Java {
             state: State::New,
             errors: Vec::new(),
             output: Output::default(),
+            earlier_output: Vec::new(),
             activity: Activity::default(),
         }
     }
@@ -133,6 +137,14 @@ impl Java {
     /// Each start has its own random numbers.
     fn start(&mut self, cx: &mut Context<'_>) {
         let begun = cx.recorder.begun().unwrap_or(cx.now);
+        match self.ending() {
+            Some(Ending::Exited { code: Some(_), .. }) if self.source.restart_after.is_empty() => {
+                self.earlier_output.clear()
+            }
+            Some(_) => self.earlier_output.push(self.output.clone()),
+            None => {}
+        }
+        self.earlier_output.drain(..self.earlier_output.len().saturating_sub(EARLIER_RUNS_MAX));
         (self.output, self.activity) = Default::default();
         match &self.code {
             _ if cx.now < begun + self.source.start_at => self.state = State::StartsAt(begun + self.source.start_at),
@@ -365,6 +377,7 @@ impl Program for Java {
         Some(Inspection {
             files: &self.source.files,
             output: self.output.lines().collect(),
+            earlier_output: self.earlier_output.iter().map(|output| output.lines().collect()).collect(),
             log: self.output.log(),
             activity: &self.activity,
             threads: self.jvm().filter(|_| with_threads).map_or_else(Vec::new, |jvm| jvm.machine.threads()),

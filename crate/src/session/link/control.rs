@@ -15,6 +15,7 @@
 //! | `processing-time/CLIENT/MS` | |
 //! | `configure/TARGET/KEY=VALUE` | `client/NAME`, `topic/NAME`, `node/ID` or `brokers` |
 //! | `console/TERMINAL/LINE`, `signal/TERMINAL/SIGNAL` | |
+//! | `shell/TERMINAL/LINE` | a line with `docker kill` or `docker start`, which take no time in `console` |
 //! | `run-java/NAME/FILE_NAME/TEXT/SETUP…` | the last three for each file |
 //! | `run-listing/NAME/COUNT/SUPPLIED…/COUNT/ARGUMENT…/FILE_NAME/TEXT/SETUP…` | the same, with the first file's supplied declarations and arguments |
 //! | `add-instance/NAME/OF` | |
@@ -76,7 +77,10 @@ pub(super) fn write(control: &Control) -> String {
                 Target::Brokers => add(&[&"configure", &"brokers"], setting),
             }
         }
-        Control::Console { terminal, line } => add(&[&"console", terminal, line], none),
+        Control::Console { terminal, line } if may_have_delays(line) => add(&[&"shell", terminal, line], none),
+        Control::Console { terminal, line } | Control::ConsoleWithoutDelays { terminal, line } => {
+            add(&[&"console", terminal, line], none)
+        }
         Control::Signal { terminal, signal } => add(&[&"signal", terminal, &signal.name()], none),
         Control::AddInstance { name, of } => add(&[&"add-instance", name, of], none),
         Control::Java { name, fault } => add(&[&"java", name, &fault.name()], none),
@@ -159,7 +163,12 @@ pub(super) fn parse(text: &str) -> Option<Control> {
         ["configure", "topic", name, pair] => configure(Target::Topic { name: name.into() }, pair)?,
         ["configure", "node", id, pair] => configure(Target::Node { id: id.parse().ok()? }, pair)?,
         ["configure", "brokers", pair] => configure(Target::Brokers, pair)?,
-        ["console", terminal, line] => Control::Console { terminal: terminal.parse().ok()?, line: line.into() },
+        ["console", terminal, line] if may_have_delays(line) => {
+            Control::ConsoleWithoutDelays { terminal: terminal.parse().ok()?, line: line.into() }
+        }
+        ["console" | "shell", terminal, line] => {
+            Control::Console { terminal: terminal.parse().ok()?, line: line.into() }
+        }
         ["signal", terminal, signal] => {
             Control::Signal { terminal: terminal.parse().ok()?, signal: Signal::named(signal)? }
         }
@@ -174,6 +183,10 @@ pub(super) fn parse(text: &str) -> Option<Control> {
         }
         _ => return None,
     })
+}
+
+fn may_have_delays(line: &str) -> bool {
+    [["docker", "podman"], ["kill", "start"]].iter().all(|words| words.iter().any(|word| line.contains(word)))
 }
 
 fn sources(parts: &[&str]) -> Option<Vec<Source>> {

@@ -3,17 +3,19 @@
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { property } from "lit/decorators.js";
 
+import type { TextFile } from "../../chapter/listing-files.js";
 import { clientLabels, fixSpacing } from "../../client-labels.js";
 import { customElement } from "../../custom-element.js";
-import { experimentNames } from "../../engine/assets.js";
 import type { Checks, LessonInfo, Violation, ViolationEvent } from "../../engine/index.js";
-import { grouped, seconds, signed } from "../../format.js";
+import { seconds } from "../../format.js";
 import { command } from "../../lab/commands.js";
 import { areRecorded } from "../../lab/recorded.js";
 import { checksMessages } from "../../messages/checks.js";
 import type { Language } from "../../messages/language.js";
 import { textOf } from "../../messages/marks.js";
 import { shared } from "../../theme.js";
+import { factValue } from "./fact-value.js";
+import { runCommandStyles, runCommands, term } from "./run-commands.js";
 
 type Fact = Checks["facts"][number];
 
@@ -23,11 +25,12 @@ export class StepChecks extends LitElement {
   @property({ attribute: false }) lesson!: LessonInfo;
   @property() seed = "";
   @property() hash = "";
-  @property({ attribute: false }) knobs: Record<string, string> = {};
+  @property({ attribute: false }) files: Promise<TextFile[]> | undefined;
   @property() language: Language = "en";
 
   static override styles = [
     shared,
+    runCommandStyles,
     css`
       :host {
         font-size: 13px;
@@ -55,8 +58,7 @@ export class StepChecks extends LitElement {
         padding: 4px 0;
         border-top: 1px solid var(--_line);
       }
-      .note,
-      dt {
+      .note {
         font-size: 12px;
         color: var(--_soft);
       }
@@ -78,13 +80,6 @@ export class StepChecks extends LitElement {
         font-weight: 600;
         color: var(--_lost);
       }
-      dl,
-      dd {
-        margin: 0;
-      }
-      dd {
-        font: 12px/1.5 var(--_mono);
-      }
       .values {
         display: flex;
         flex-wrap: wrap;
@@ -94,18 +89,8 @@ export class StepChecks extends LitElement {
       .values dd {
         display: inline;
       }
-      .commands dt,
       .identity {
         margin-top: 6px;
-      }
-      .commands dd {
-        padding: 4px 8px;
-        border-radius: 6px;
-        background: var(--_panel);
-        user-select: all;
-      }
-      .commands span {
-        display: inline-block;
       }
     `,
   ];
@@ -145,7 +130,7 @@ export class StepChecks extends LitElement {
         checks.failures.map((failure) => failure[this.language]),
       )}
       <h4>${text.commands}</h4>
-      <dl class="commands">${this.#commands()}</dl>
+      ${runCommands(lesson, this.files, language)}
       <dl class="values identity">${term(text.seed, this.seed)} ${term(text.hash, this.hash)}</dl>
     `;
   }
@@ -155,9 +140,9 @@ export class StepChecks extends LitElement {
     return html`<li title=${fact.source ? `${text.source}: ${fact.source}` : nothing}>
       <div class="claim"><span>${fact.text[this.language]}</span>${this.#verdict(fact)}</div>
       <dl class="values">
-        ${term(text.value, fact.value === undefined ? text.pending : this.#format(fact.value, fact))}
-        ${fact.expected !== "" ? term(fact.kind === "timing" ? text.recorded : text.expected, this.#format(fact.expected, fact)) : nothing}
-        ${fact.book === undefined ? nothing : term(text.book, this.#format(fact.book, fact))}
+        ${term(text.value, fact.value === undefined ? text.pending : factValue(fact.value, fact, this.language))}
+        ${fact.expected !== "" ? term(fact.kind === "timing" ? text.recorded : text.expected, factValue(fact.expected, fact, this.language)) : nothing}
+        ${fact.book === undefined ? nothing : term(text.book, factValue(fact.book, fact, this.language))}
       </dl>
     </li>`;
   }
@@ -169,36 +154,6 @@ export class StepChecks extends LitElement {
     if (value === undefined) return nothing;
     return html`<span class="verdict">${kind === "timing" ? text.timing : text.notJudged}</span>`;
   }
-
-  #format(value: string | number | boolean, { unit }: Fact): string {
-    const text = checksMessages[this.language];
-    if (typeof value === "boolean") return value ? text.yes : text.no;
-    if (typeof value === "number") return unit === "ms" ? `${grouped(value)} ms` : signed(value);
-    return value === "[]" || value === "" ? text.none : value;
-  }
-
-  #commands(): TemplateResult[] {
-    const { name, runModes } = this.lesson;
-    const argument = experimentNames.includes(name) ? name : `${name}.toml`;
-    const text = checksMessages[this.language];
-    const knobs = Object.entries(this.knobs).map(([knob, value]) => `--knob ${shellQuoted(`${knob}=${value}`)}`);
-    const flags = { run: `--seed ${this.seed}`, real: "--real", bootstrap: "--bootstrap localhost:9092" };
-    return (["run", "real", "bootstrap"] as const)
-      .filter((mode) => runModes.includes(mode))
-      .map((mode) => term(text[mode], unbroken(["steplog run", shellQuoted(argument), ...knobs, flags[mode]])));
-  }
-}
-
-/** Keeps each part on one line where it fits. A browser would otherwise wrap after a flag's hyphens. */
-function unbroken(parts: string[]): TemplateResult {
-  return html`${parts.map((part, index) => html`${index > 0 ? " " : ""}<span>${part}</span>`)}`;
-}
-
-function term(name: string, value: TemplateResult | string): TemplateResult {
-  return html`<div>
-    <dt>${name}</dt>
-    <dd>${value}</dd>
-  </div>`;
 }
 
 /** A list under a heading, or nothing if it is empty. */
@@ -208,8 +163,4 @@ function section(heading: string, items: (TemplateResult | string)[]): TemplateR
     <ul>
       ${items.map((item) => html`<li>${item}</li>`)}
     </ul>`;
-}
-
-function shellQuoted(word: string): string {
-  return /^[\w.,:=/+-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -103,6 +103,28 @@ export class StepJava extends LitElement {
       td {
         overflow-wrap: anywhere;
       }
+      /* Eleven lines, a row of buttons and a picture fit the window of a small laptop. */
+      :host([in-text]) {
+        flex-flow: row wrap;
+      }
+      :host([in-text]) > p {
+        width: 100%;
+      }
+      :host([in-text]) .listing {
+        flex: 2 1 440px;
+        max-height: 264px;
+      }
+      :host([in-text]) li:not([aria-current]) code {
+        white-space: pre;
+      }
+      :host([in-text]) li:not([aria-current]) wbr {
+        display: none;
+      }
+      :host([in-text]) .state {
+        flex: 1 1 180px;
+        min-height: 76px;
+        contain: size;
+      }
     `,
   ];
 

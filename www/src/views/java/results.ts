@@ -2,25 +2,19 @@
 
 import { css, html, nothing, type TemplateResult } from "lit";
 
-import type { ClientLogLine, CompileError, JavaProcess, Location, PrintedLine, Source } from "../../engine/index.js";
-import { javaMessages, type JavaMessages } from "../../messages/java.js";
+import type { ClientLogLine, JavaProcess, PrintedLine, Source } from "../../engine/index.js";
+import { javaMessages } from "../../messages/java.js";
 import type { Language } from "../../messages/language.js";
 import { proseMessages } from "../../messages/prose.js";
 import { withInlineCode } from "../../playground/inline-code.js";
-import { isAlive } from "../../playground/java-programs.js";
+import { isAlive } from "../../playground/processes.js";
 import { customDeserializer } from "../../playground/sample-records.js";
 import "../code/copy-button.js";
+import { downloadButton } from "../code/download-button.js";
+import { positionText } from "./position.js";
 
 /** Drawing more would slow down a program that prints without a pause. */
 const PLAYING_LINES_MAX = 200;
-
-/** The lines of a set-up are numbered after those of its listing. */
-export function positionText({ source, line }: Location | CompileError, files: Source[], text: JavaMessages): string {
-  const { name = "", text: listing = "", setup } = files[source] ?? {};
-  const inSetup = line - listing.split("\n").length;
-  if (source > 0) return text.inFile(name, line);
-  return setup && inSetup > 0 ? text.inSetup(inSetup) : text.line(line);
-}
 
 function stateLine({ state, files, willRestart }: JavaProcess, isPlaying: boolean, language: Language): TemplateResult {
   const text = javaMessages[language];
@@ -63,9 +57,11 @@ function clientLog(log: ClientLogLine[], language: Language): TemplateResult {
   </details>`;
 }
 
-function hints({ idle, notices, waitingConsumers }: JavaProcess, language: Language): string[] {
+function hints({ idle, problems, notices, waitingConsumers }: JavaProcess, language: Language): string[] {
   const custom = new Set(waitingConsumers.flatMap(({ deserializers }) => customDeserializer(deserializers) ?? []));
-  return [...idle, ...notices].map((hint) => hint[language]).concat([...custom].map(javaMessages[language].noSamples));
+  return [...idle, ...problems, ...notices]
+    .map((hint) => hint[language])
+    .concat([...custom].map(javaMessages[language].noSamples));
 }
 
 /** It needs `terminalStyles`, `outputBoxStyles` and `resultStyles`. */
@@ -75,6 +71,11 @@ export function javaOutput(process: JavaProcess, isPlaying: boolean, language: L
   return html`<div class="screen">
     <div class="lines" tabindex="0" role="log" aria-label=${proseMessages[language].output}>
       <div>
+        ${process.earlierOutput.map(
+          (earlier) =>
+            html`${printedLines(earlier.slice(-PLAYING_LINES_MAX), language)}
+              <pre class="summary">${javaMessages[language].restarted}</pre>`,
+        )}
         ${printedLines(lines, language)}${process.summary.map((done) => html`<pre class="summary">${withInlineCode(done[language])}</pre>`)}
       </div>
     </div>
@@ -90,7 +91,9 @@ export function completeFiles(files: Source[], language: Language): TemplateResu
     <p>${javaMessages[language].completeFileHint}</p>
     ${files.map(
       (file) =>
-        html`<header><b>${file.name}</b> <step-copy .file=${file} .language=${language}></step-copy></header>
+        html`<header>
+            ${downloadButton(file, language)} <step-copy .file=${file} .language=${language}></step-copy>
+          </header>
           <pre tabindex="0" role="group" aria-label=${file.name}>${file.text}</pre>`,
     )}
   </div>`;

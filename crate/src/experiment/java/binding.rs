@@ -1,0 +1,80 @@
+//! Makes listings from outside an experiment's file the programs of its clients.
+
+use serde::{Deserialize, Serialize};
+
+use super::compiler::{can_be_drawn_as, executable};
+use crate::experiment::{ADMIN, Experiment, Lesson};
+use crate::java::Source;
+use crate::message::{Message, message};
+use crate::node::Duration;
+use crate::script::QueryKind;
+use crate::script::program::{HANDLED, JavaProgram, Program};
+
+/// A poll loop does not end by itself. This is longer than a group takes to remove a crashed member, by default.
+const CONSUMER_RUN: Duration = Duration::from_ms(60_000);
+
+#[derive(Debug, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub(crate) struct ClientListing {
+    pub client: String,
+    /// Those of a check without errors.
+    pub files: Vec<Source>,
+}
+
+impl Lesson {
+    pub(crate) fn with_listings(mut self, listings: &[ClientListing]) -> Result<Lesson, Message> {
+        for variant in &mut self.variants {
+            for listing in listings {
+                // A file may be given for its classes, although it has a `main`.
+                let mut used = listings.iter().flat_map(|other| other.files.iter().skip(1));
+                if variant.experiment.client(&listing.client).is_none()
+                    && used.any(|file| listing.files.first().is_some_and(|own| own.text == file.text))
+                {
+                    continue;
+                }
+                let named = |why| Message::verbatim(&listing.client).with_detail(&why);
+                variant.experiment.bind(listing).map_err(named)?;
+            }
+        }
+        Ok(self)
+    }
+}
+
+impl Experiment {
+    fn bind(&mut self, ClientListing { client: name, files }: &ClientListing) -> Result<(), Message> {
+        let clients = || self.clients.iter().filter(|client| client.name != ADMIN);
+        let Some(client) = clients().find(|client| client.name == *name) else {
+            let names = Message::list(clients().map(|client| Message::verbatim(&client.name)).collect());
+            return Err(message!("listing-unknown-client", names));
+        };
+        let mut java = self.java_program(name).cloned().unwrap_or_else(|| JavaProgram::new(Vec::new()));
+        let (mut files, config) = (files.clone(), self.java_config(name));
+        if let (Some(own), Some(old)) = (files.first_mut(), java.files.first())
+            && own.arguments.is_empty()
+        {
+            own.arguments.clone_from(&old.arguments);
+        }
+        let code = executable(&files, &config, &config)
+            .map_err(|errors| Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n"))?;
+        if !can_be_drawn_as(code.kind, client.kind) {
+            return Err(message!("file-java-kind", kind = client.kind.name(), found = code.kind.name()));
+        }
+        // So they reach a client that is not made from the supplied `props`, and the listing's own values still win.
+        let (overridden, added) = config
+            .into_iter()
+            .filter(|(key, _)| !java.fixed.contains_key(key))
+            .partition::<Vec<_>, _>(|(key, _)| code.own_keys.contains(key));
+        java.fixed.extend(added);
+        if code.kind.is_consumer() && !java.is_endless {
+            java.stop_at.get_or_insert(Duration(java.start_at.0.saturating_add(CONSUMER_RUN.0)));
+        }
+        for own in self.clients.iter_mut().filter(|it| it.name == *name || Some(&it.name) == java.producer.as_ref()) {
+            own.config.retain(|key, _| overridden.iter().all(|(other, _)| other != key));
+        }
+        let mut kept = Vec::from_iter(self.results_of(name).iter().filter(|it| it.1 == QueryKind::Records).cloned());
+        kept.extend(kept.is_empty().then(|| (HANDLED.to_owned(), QueryKind::Records)));
+        self.programs.retain(|program| program.client != *name);
+        self.programs.push(Program { kept, ..JavaProgram { files, ..java }.into_program(name) });
+        Ok(())
+    }
+}

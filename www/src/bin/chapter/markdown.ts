@@ -1,0 +1,147 @@
+// Reads a Markdown file as the HTML that a site generator would make of it, with the line of each element.
+
+import { dirname, join } from "node:path";
+import { unescape } from "node:querystring";
+import { Marked, type MarkedToken, type Token } from "marked";
+import { type DefaultTreeAdapterTypes as Html, parseFragment } from "parse5";
+
+import { ALL_BLOCKS, NEW_CLUSTER } from "../../chapter/attributes.js";
+import type { Fence, Tag } from "../../chapter/blocks.js";
+import type { Lab } from "../../chapter/labs.js";
+import { afterDiff, dedent } from "../../code-block.js";
+import { escape, escapeAttribute } from "../../escape-html.js";
+import type { Language } from "../../messages/language.js";
+import { didYouMean } from "../command.js";
+import { readJava } from "../experiment-file.js";
+import { commandMessages } from "../messages.js";
+import { chapterMessages } from "./messages.js";
+
+const FRONT_MATTER = /^(---|\+\+\+)\n[\w-]+ ?[:=][^]*?\n\1\n/;
+const AROUND_CODE = ["data-step-setup", "data-step-output", "data-step-fails"];
+const ATTRIBUTES = [...AROUND_CODE, ALL_BLOCKS, NEW_CLUSTER];
+
+export class MarkdownTag implements Lab {
+  readonly element: Html.Element;
+  readonly line: number;
+
+  constructor(element: Html.Element, outer: MarkdownTag | undefined) {
+    this.element = element;
+    this.line = Number(this.getAttribute("data-line") ?? outer?.line ?? 1);
+  }
+
+  getAttribute(name: string): string | null {
+    return this.element.attrs.find((attribute) => attribute.name === name)?.value ?? null;
+  }
+
+  /** An empty value removes one. */
+  setAttributes(values: Record<string, string>): void {
+    const added = Object.entries(values).flatMap(([name, value]) => (value ? { name, value } : []));
+    this.element.attrs = [...this.element.attrs.filter(({ name }) => !Object.hasOwn(values, name)), ...added];
+  }
+
+  get localName(): string {
+    return this.element.tagName;
+  }
+  get id(): string {
+    return this.getAttribute("id") ?? "";
+  }
+  get experiment(): string {
+    return this.getAttribute("experiment") ?? "";
+  }
+  get src(): string {
+    return this.getAttribute("src") ?? "";
+  }
+  get mode(): string {
+    return this.getAttribute("mode") ?? "";
+  }
+}
+
+export const lineOf = ({ tags }: Fence): number => (tags[0] as MarkdownTag).line;
+
+export const textContent = (node: Html.Node): string =>
+  "value" in node ? node.value : "childNodes" in node ? node.childNodes.map(textContent).join("") : "";
+
+const lineBreaks = (text: string): number => text.split("\n").length - 1;
+
+export class MarkdownFile {
+  readonly path: string;
+  readonly root: Html.DocumentFragment;
+  /** Every element, in order. */
+  readonly tags: MarkdownTag[] = [];
+  /** For `readChapter`. */
+  readonly parts: (Fence | Tag)[] = [];
+  /** Markup that cannot mean what its author wanted, each as `FILE:LINE: why`. */
+  readonly mistakes: string[] = [];
+  readonly #language: Language;
+
+  constructor(path: string, language: Language, highlight: (code: string, language: string) => string = escape) {
+    [this.path, this.#language] = [path, language];
+    const text = readJava(path, language).replace(/\r\n?/g, "\n");
+    const markdown = new Marked();
+    const tokens = markdown.lexer(text.replace(FRONT_MATTER, (found) => "\n".repeat(lineBreaks(found))));
+    this.#number(tokens, 1, highlight);
+    this.root = parseFragment(markdown.parser(tokens), { sourceCodeLocationInfo: true });
+    this.#visit(this.root, []);
+  }
+
+  get labs(): MarkdownTag[] {
+    return this.tags.filter(({ localName }) => localName === "step-lab");
+  }
+
+  /** The file that an element's `src` names. Undefined for a URL, or a path from a site's root. */
+  fileOf({ src }: MarkdownTag): string | undefined {
+    return /^($|\/|\w+:)/.test(src) ? undefined : join(dirname(this.path), unescape(src.replace(/[?#].*/, "")));
+  }
+
+  report(line: number, mistake: string): void {
+    this.mistakes.push(`${this.path}:${line}: ${mistake}`);
+  }
+
+  /** Gives the elements of code blocks and of the author's HTML a `data-line`. */
+  #number(tokens: Token[], line: number, highlight: (code: string, language: string) => string): void {
+    for (const token of tokens as MarkedToken[]) {
+      if (token.type === "code") {
+        const language = /^[\w-]+/.exec(token.lang ?? "")?.[0].toLowerCase() ?? "";
+        const code = `<code${language && ` class="language-${escapeAttribute(language)}"`}>${highlight(token.text, language)}\n</code>`;
+        Object.assign(token, { type: "html", text: `<pre data-line="${line}">${code}</pre>\n` });
+      } else if (token.type === "html" && !/^\s*<(!--|script|style)/.test(token.text)) {
+        const lines = token.text.split("\n");
+        const fence = lines.findIndex((text) => /^\s*(```|~~~)/.test(text));
+        if (fence >= 0) this.report(line + fence, chapterMessages[this.#language].unrenderedFence);
+        const numbered = (text: string, index: number): string =>
+          text.replace(/<(step-\w+|pre|div|img)(?=[\s>]|$)/g, `$& data-line="${line + index}"`);
+        token.text = lines.map(numbered).join("\n");
+      } else
+        this.#number("items" in token ? token.items : "tokens" in token ? (token.tokens ?? []) : [], line, highlight);
+      line += lineBreaks(token.raw);
+    }
+  }
+
+  #visit(parent: Html.ParentNode, around: MarkdownTag[]): void {
+    for (const element of parent.childNodes.filter((node) => "tagName" in node)) {
+      const tag = new MarkdownTag(element, around[0]);
+      this.tags.push(tag);
+      if (tag.getAttribute(NEW_CLUSTER) !== null) this.parts.push(tag);
+      const count = this.parts.length;
+      if (tag.localName !== "pre") this.#visit(element, [tag, ...around]);
+      else {
+        const own = [...element.childNodes, element].flatMap((node) => ("attrs" in node ? node.attrs : []));
+        const label = /\blang(?:uage)?-([\w-]+)/.exec(own.map(({ value }) => value).join(" "))?.[1];
+        // `dedent` drops a first empty line, which would move the others.
+        const text = afterDiff(dedent(`\n${textContent(element)}`), label);
+        this.parts.push({ text, language: label?.replace(/^diff-/, ""), tags: [tag, ...around] });
+      }
+      this.#checkMarkup(tag, this.parts.length > count);
+    }
+  }
+
+  #checkMarkup({ element, localName, line }: MarkdownTag, hasCode: boolean): void {
+    const [say, names] = [chapterMessages[this.#language], element.attrs.map(({ name }) => name)];
+    for (const name of names.filter((name) => /^(data-)?step-/.test(name) && !ATTRIBUTES.includes(name)))
+      this.report(line, say.unknownAttribute(name, didYouMean(name, ATTRIBUTES, commandMessages[this.#language])));
+    const wrapper = localName === "step-command" ? "<step-command>" : names.find((name) => AROUND_CODE.includes(name));
+    if ((wrapper || localName === "step-lab") && !element.sourceCodeLocation?.endTag)
+      this.report(line, say.unclosed(localName));
+    else if (wrapper && !hasCode) this.report(line, say.noCode(wrapper));
+  }
+}

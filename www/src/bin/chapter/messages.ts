@@ -1,0 +1,69 @@
+// The text of the commands that read a chapter.
+
+const en = {
+  expectedPaths: "expected Markdown files or a folder, e.g. `steplog check chapter.md`",
+  notChapter: (path: string) => `${path} is neither a folder nor a .md file`,
+  noBlocks: "no block can run. Mark Java with ```java, and commands with ```sh",
+  unrenderedFence: "this code fence is not read as one: leave a blank line between it and the HTML tag above it",
+  unknownAttribute: (name: string, hint: string) => `unknown attribute ${name}${hint}`,
+  noCode: (markup: string) => `${markup} has no code block inside it`,
+  unclosed: (tag: string) => `<${tag}> is not closed: add </${tag}> on a line of its own, after a blank line`,
+  notLocal: (src: string) => `src="${src}" must be a path relative to the chapter`,
+  unused: {
+    setup: "no block that can run follows this set-up",
+    output: "this output does not follow a block that runs, so nothing is compared with it",
+    second: "a <step-command> runs only its first block: give this one its own",
+  },
+  skipped: {
+    excluded: "it is outside <step-command> and data-step-commands",
+    java: "it is not about Kafka, or uses Spring, Streams or Avro",
+    shell: "it has no Kafka command, and is not marked as output",
+    language: "it is neither Java nor shell commands",
+  },
+  status: { passed: "passed", failed: "FAILED", skipped: "skipped" },
+  expected: (place: string) => `Expected (${place}):`,
+  printed: "Printed:",
+  nothing: "(nothing)",
+  omitted: (lines: number) => `(${lines} more lines)`,
+  summary: (passed: number, compared: number, failed: number, skipped: number) =>
+    `${passed} passed (${compared} with their output compared), ${failed} failed, ${skipped} skipped`,
+  experimentFirst: (chapter: string) =>
+    `name the lab's file right before ${chapter}. To run all of its blocks, use \`steplog check ${chapter}\``,
+  noListing: (chapter: string, experiment: string) =>
+    `${chapter} has no <step-command as="CLIENT"> for a lab with ${experiment}`,
+  severalListings: (place: string, client: string) => `${place}: not run, since ${client} has an earlier listing`,
+};
+
+const zh: typeof en = {
+  expectedPaths: "缺少参数：Markdown 文件或目录，例如 `steplog check chapter.md`",
+  notChapter: (path) => `${path} 既不是目录，也不是 .md 文件`,
+  noBlocks: "没有可以运行的代码块。Java 请用 ```java 标记，命令请用 ```sh 标记",
+  unrenderedFence: "这个代码围栏没有被识别：请在它和上面的 HTML 标签之间留一个空行",
+  unknownAttribute: (name, hint) => `未知的属性 ${name}${hint}`,
+  noCode: (markup) => `${markup} 里面没有代码块`,
+  unclosed: (tag) => `<${tag}> 没有闭合：请空一行，再单独写一行 </${tag}>`,
+  notLocal: (src) => `src="${src}" 必须是相对于章节文件的路径`,
+  unused: {
+    setup: "这段准备命令后面没有可以运行的代码块",
+    output: "这个输出块前面不是会运行的代码块，因此无从比较",
+    second: "<step-command> 只运行第一个代码块：请为这个代码块单独写一个",
+  },
+  skipped: {
+    excluded: "不在 <step-command> 或 data-step-commands 之内",
+    java: "与 Kafka 无关，或使用了 Spring、Streams、Avro",
+    shell: "没有 Kafka 命令，也没有标记为输出",
+    language: "既不是 Java，也不是 shell 命令",
+  },
+  status: { passed: "通过", failed: "失败", skipped: "跳过" },
+  expected: (place) => `预期输出（${place}）：`,
+  printed: "实际输出：",
+  nothing: "（无）",
+  omitted: (lines) => `（省略 ${lines} 行）`,
+  summary: (passed, compared, failed, skipped) =>
+    `通过 ${passed} 个（其中 ${compared} 个比较了输出），失败 ${failed} 个，跳过 ${skipped} 个`,
+  experimentFirst: (chapter) => `请把实验文件写在 ${chapter} 之前。要运行全部代码块，请用 \`steplog check ${chapter}\``,
+  noListing: (chapter, experiment) => `${chapter} 中没有属于 ${experiment} 的 <step-command as="CLIENT">`,
+  severalListings: (place, client) => `${place}：没有运行，因为前面已有 ${client} 的代码清单`,
+};
+
+export const chapterMessages = { en, zh };

@@ -1,0 +1,116 @@
+// A Markdown chapter as a page that has its labs' files and its images inside it, for `steplog lab` and `steplog html`.
+
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { extname, parse } from "node:path";
+import { type DefaultTreeAdapterTypes as Html, serializeOuter } from "parse5";
+
+import { ALL_BLOCKS } from "../../chapter/attributes.js";
+import { messageOf } from "../../error-message.js";
+import { escape } from "../../escape-html.js";
+import type { Language } from "../../messages/language.js";
+import { highlighted } from "../../site/highlight-code.js";
+import { experimentName, readExperiment } from "../experiment-file.js";
+import { commandMessages } from "../messages.js";
+import { GENERATOR, printable } from "../output.js";
+import { CONTENT_TYPES, type Routes } from "../site-server.js";
+import { MarkdownFile, textContent } from "./markdown.js";
+import { PAGE_STYLES } from "./page.css.js";
+
+const VERSION_PATH = "chapter-version";
+const WATCH_INTERVAL_MS = 500;
+/** An exercise, or a lesson that continues in the playground, needs the whole width. */
+const MARK_PLAYGROUNDS = `for (const type of ["step-ready", "step-change"])
+  addEventListener(type, ({ target, detail }) => target.classList.toggle("playground", detail.mode === "playground"));`;
+
+/** Without a language, the text decides. `used` gets the files that it reads. */
+export function chapterPage(path: string, language: Language | undefined, used = new Set<string>()): string {
+  const file = new MarkdownFile(path, language ?? "en", highlighted);
+  inlineFiles(file, used);
+  for (const mistake of file.mistakes)
+    console.error(`steplog: ${commandMessages[language ?? "en"].warning(printable(mistake))}`);
+  const heading = file.tags.find(({ localName }) => localName === "h1");
+  const prose = file.tags
+    .flatMap(({ localName, element }) => (/^(p|h\d)$/.test(localName) ? textContent(element) : []))
+    .join("");
+  const isChinese = (prose.match(/\p{Script=Han}/gu)?.length ?? 0) > prose.length / 10;
+  return `<!doctype html>
+<html lang="${language ?? (isChinese ? "zh" : "en")}">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+${GENERATOR}
+<title>${escape(heading ? textContent(heading.element) : parse(path).name)}</title>
+<link rel="icon" href="./favicon.svg">
+<style>${PAGE_STYLES}</style>
+<script type="module" src="./step-lab.js"></script>
+<script>${MARK_PLAYGROUNDS}</script>
+</head>
+<body ${ALL_BLOCKS}><main>${sections(file)}</main></body>
+</html>
+`;
+}
+
+function inlineFiles(file: MarkdownFile, used: Set<string>): void {
+  for (const tag of file.tags) {
+    const path = file.fileOf(tag);
+    if (!path) continue;
+    used.add(path);
+    const type = CONTENT_TYPES[extname(path).toLowerCase()] ?? "";
+    if (tag.localName === "step-lab")
+      tag.setAttributes({
+        src: "",
+        id: tag.id || experimentName(path),
+        "data-file-name": tag.src,
+        "data-toml": readExperiment(path),
+      });
+    else if (tag.localName === "step-fact")
+      tag.setAttributes({ src: `data:,${encodeURIComponent(readExperiment(path))}` });
+    else if (type.startsWith("image/") && existsSync(path))
+      tag.setAttributes({ src: `data:${type};base64,${readFileSync(path, "base64")}` });
+  }
+}
+
+/** Each has at most one lesson, which a wide window shows beside its text. A heading ends it, unless a later block names that lab. */
+function sections({ root, labs, tags }: MarkdownFile): string {
+  const topOf = (node: Html.ChildNode): Html.ChildNode =>
+    node.parentNode === root ? node : topOf(node.parentNode as Html.Element);
+  // Markdown puts an element that has a line to itself into a paragraph.
+  const lessons = labs.filter(
+    (lab) =>
+      lab.mode !== "playground" &&
+      lab.getAttribute("hidden") === null &&
+      textContent(topOf(lab.element)).trim() === textContent(lab.element).trim(),
+  );
+  let [html, lastUse] = ["<section>", -1];
+  for (const [index, node] of root.childNodes.entries()) {
+    const lab = lessons.find(({ element }) => topOf(element) === node);
+    if (lab ? lastUse >= 0 : /^h[12]$/.test(node.nodeName) && index > lastUse)
+      [html, lastUse] = [`${html}</section><section>`, -1];
+    if (lab)
+      lastUse = Math.max(
+        index,
+        root.childNodes.indexOf(topOf((tags.findLast((tag) => tag.getAttribute("for") === lab.id) ?? lab).element)),
+      );
+    html += lab ? `<div class="beside">${serializeOuter(node)}</div>` : serializeOuter(node);
+  }
+  return `${html}</section>`;
+}
+
+/** Throws if the chapter cannot be read now. Later errors are shown in its place. */
+export function chapterRoutes(path: string, language: Language | undefined, isWatched: boolean): Routes {
+  const used = new Set([path]);
+  const version = (): string => [...used].map((file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs).join();
+  let [page, shown] = [chapterPage(path, language, used), version()];
+  return (requested) => {
+    if (requested === VERSION_PATH) return { status: 200, body: version() };
+    if (requested !== "") return undefined;
+    try {
+      if (shown !== version()) [shown, page] = [version(), chapterPage(path, language, used)];
+    } catch (error) {
+      page = `<!doctype html><pre role="alert">${escape(messageOf(error, language))}</pre>`;
+    }
+    const reload = `fetch("${VERSION_PATH}").then(async (it) => (await it.text()) === "${shown}" || location.reload(), () => {})`;
+    const script = isWatched ? `<script>setInterval(() => ${reload}, ${WATCH_INTERVAL_MS})</script>` : "";
+    return { status: 200, body: page + script, type: "text/html; charset=utf-8" };
+  };
+}

@@ -1,0 +1,47 @@
+// `steplog run lab.toml chapter.md`: the same command with the files that the chapter's page offers for that lab.
+
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join, resolve } from "node:path";
+
+import { type Block, readChapter } from "../../chapter/blocks.js";
+import { javaFiles } from "../../chapter/listing-files.js";
+import { clientListings } from "../../chapter/listings.js";
+import type { Language } from "../../messages/language.js";
+import { UsageError, asUsage } from "../command.js";
+import { fileAt, isChapter } from "../experiment-file.js";
+import { Clusters } from "./clusters.js";
+import { MarkdownFile, lineOf } from "./markdown.js";
+import { chapterMessages } from "./messages.js";
+
+/** Calls `run` with the chapter among the arguments replaced by its listings. */
+export async function withJavaFiles(
+  args: string[],
+  language: Language,
+  run: (args: string[]) => Promise<number>,
+): Promise<number> {
+  const [say, index] = [chapterMessages[language], args.findIndex(isChapter)];
+  const [path = "", experiment = ""] = [args[index], args[index - 1]];
+  if (/^(-|run$|$)/.test(experiment)) throw new UsageError(say.experimentFirst(path));
+  const file = new MarkdownFile(path, language);
+  const chapter = readChapter(file.parts);
+  const clusters = new Clusters(file, chapter, language);
+  const isForExperiment = (block: Block): boolean => {
+    const lab = block.client ? clusters.labOf(block) : undefined;
+    const source = lab && file.fileOf(lab);
+    return source ? resolve(source) === resolve(fileAt(experiment)) : lab?.experiment === experiment;
+  };
+  const [blocks, compiler] = [asUsage(() => chapter.blocks.filter(isForExperiment)), await clusters.loadCompiler()];
+  if (blocks.length === 0) throw new UsageError(say.noListing(path, experiment));
+  for (const block of blocks.filter((block) => block !== blocks.find(({ client }) => client === block.client)))
+    console.error(`steplog: ${say.severalListings(`${path}:${lineOf(block)}`, block.client)}`);
+  const files = javaFiles(asUsage(() => clientListings(compiler, chapter, blocks)));
+  const directory = mkdtempSync(join(tmpdir(), "steplog-listings-"));
+  try {
+    const pathOf = (name: string): string => join(directory, basename(name));
+    for (const { name, text } of files) writeFileSync(pathOf(name), text);
+    return await run(args.toSpliced(index, 1, ...files.map(({ name }) => pathOf(name))));
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}

@@ -1,0 +1,5 @@
+/** On any element of the page, or on the script, this gives each Kafka block inside it a <step-command>. */
+export const ALL_BLOCKS = "data-step-commands";
+
+/** The blocks after this element have a new cluster: the element itself if it is a lab, or else an empty broker. */
+export const NEW_CLUSTER = "data-step-cluster";

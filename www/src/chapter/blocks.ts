@@ -1,0 +1,107 @@
+// A chapter as a list of blocks, each with its set-up, cluster and expected output. A page reads its parts from the DOM,
+// and the command line from Markdown. docs/embed/code-blocks.md has the markup.
+
+import { KAFKA_COMMAND } from "../kafka-command.js";
+import { ALL_BLOCKS } from "./attributes.js";
+import { isPlainKafkaJava } from "./plain-java.js";
+
+const SHELL =
+  /^(sh|bash|zsh|shell(-?session|script)?|console|terminal|cmd|bat|batch|dos|powershell|text|txt|plain(text)?|none|default)$/;
+/** On a container whose name the console takes for a node's. */
+const NODE_COMMAND =
+  /\b(docker|podman)([ -]compose)?\s+(kill|stop|start|restart|pause|unpause)\s+(\S*(kafka|broker)|(k|node)-?\d\b)/;
+/** What JSX and Python-Markdown write for the attribute without a value. */
+const NO_VALUE = ["true", ALL_BLOCKS];
+
+/** An element of the markup. */
+export interface Tag {
+  localName: string;
+  getAttribute(name: string): string | null;
+}
+
+/** Any code block. */
+export interface Fence {
+  /** The author's. */
+  text: string;
+  /** The reader's. */
+  edited?: string | undefined;
+  language: string | undefined;
+  /** Its `<pre>`, and then the elements around that. */
+  tags: [Tag, ...Tag[]];
+}
+
+/** A code block that can run. */
+export interface Block extends Fence {
+  /** What names its lab, or else empty. */
+  lab: string;
+  /** The last element before it that begins a new cluster. */
+  section: Tag | undefined;
+  /** The lab's client whose program it is, or else empty. */
+  client: string;
+  shellSetup: Fence[];
+  expected?: Fence;
+  mustFail: boolean;
+}
+
+export interface Chapter {
+  blocks: Block[];
+  /** All Java, with the hidden set-up of each listing. A set-up itself has none. */
+  java: { fence: Fence; setup: Fence[] | undefined }[];
+  skipped: { fence: Fence; reason: "excluded" | "java" | "shell" | "language" }[];
+  /** Markup that applies to no block. */
+  unused: { fence: Fence; reason: "setup" | "output" | "second" }[];
+}
+
+export const textOf = ({ edited, text }: Fence): string => edited ?? text;
+
+const attribute = ({ tags }: Fence, name: string): string | undefined =>
+  tags.map((tag) => tag.getAttribute(name) ?? undefined).find((value) => value !== undefined);
+
+const commandOf = ({ tags }: Fence): Tag | undefined => tags.find(({ localName }) => localName === "step-command");
+
+function reasonToSkip({ language = "sh", text }: Fence, scope: string): Chapter["skipped"][0]["reason"] | undefined {
+  if (language !== "java" && !SHELL.test(language)) return "language";
+  if (scope === "off") return "excluded";
+  if (language === "java") return isPlainKafkaJava(text) ? undefined : "java";
+  return KAFKA_COMMAND.test(text) || NODE_COMMAND.test(text) ? undefined : "shell";
+}
+
+/** A part that is no code block begins a section. `pageScope` is the value of `data-step-commands` for the whole page. */
+export function readChapter(parts: (Fence | Tag)[], pageScope = "off"): Chapter {
+  const chapter: Chapter = { blocks: [], java: [], skipped: [], unused: [] };
+  const [javaSetup, shellSetup, commands] = [new Array<Fence>(), new Array<Fence>(), new Set<Tag>()];
+  let [section, last]: [Tag?, Block?] = [];
+  const add = (fence: Fence): Block | undefined => {
+    const [command, scope] = [commandOf(fence), attribute(fence, ALL_BLOCKS) ?? pageScope];
+    const reason = command ? undefined : reasonToSkip(fence, scope);
+    if (fence.language === "java") chapter.java.push({ fence, setup: javaSetup.splice(0) });
+    if (reason) return void chapter.skipped.push({ fence, reason });
+    if (command && commands.has(command)) return void chapter.unused.push({ fence, reason: "second" });
+    if (command) commands.add(command);
+    const block = Object.assign(fence, {
+      lab: command ? (command.getAttribute("for") ?? "") : NO_VALUE.includes(scope) ? "" : scope,
+      section,
+      client: command?.getAttribute("as") ?? "",
+      shellSetup: shellSetup.splice(0),
+      mustFail: attribute(fence, "data-step-fails") !== undefined,
+    });
+    chapter.blocks.push(block);
+    return block;
+  };
+  for (const part of parts) {
+    if (!("tags" in part)) section = part;
+    else if (part.tags.some(({ localName }) => localName === "step-lab")) continue;
+    else if (attribute(part, "data-step-output") !== undefined) {
+      if (last && !last.expected) last.expected = part;
+      else chapter.unused.push({ fence: part, reason: "output" });
+    } else if (part.text.trim() === "") continue;
+    else if (attribute(part, "data-step-setup") === undefined) last = add(part);
+    else if (part.language !== "java") shellSetup.push(part);
+    else {
+      javaSetup.push(part);
+      chapter.java.push({ fence: part, setup: undefined });
+    }
+  }
+  chapter.unused.push(...shellSetup.map((fence) => ({ fence, reason: "setup" }) as const));
+  return chapter;
+}

@@ -1,0 +1,126 @@
+// A block that runs without a reader: what it has printed, whether it has ended, and what has gone wrong.
+
+import type { PrintedLine, Session } from "../engine/index.js";
+import type { Language } from "../messages/language.js";
+import { proseMessages } from "../messages/prose.js";
+import { LineQueue } from "../playground/line-queue.js";
+import type { LiveRun } from "../playground/live-run.js";
+import { hasConsumer, isAlive, programProblems } from "../playground/processes.js";
+
+/** The first terminal is the reader's. */
+const TERMINALS = [3, 2, 1];
+const CONSUMER_COMMAND = /console.(share.)?consumer|\b(kcat|kafkacat)\b/;
+
+export interface JobState {
+  printed: PrintedLine[];
+  isRunning: boolean;
+  /** How many of a program's sends have succeeded. */
+  sent: number;
+  /** A consumer does not end by itself. */
+  isConsumer: boolean;
+  hasReceived: boolean;
+  problems: string[];
+}
+
+export interface Job {
+  readonly run: LiveRun;
+  /** Enters the next line, if one is due. */
+  feed?(): Promise<boolean>;
+  /** Ctrl-C. A lab's scenario ends by itself. */
+  stop?(): Promise<void>;
+  state(): JobState;
+}
+
+export async function shellJob(run: LiveRun, commands: string, language: Language): Promise<Job> {
+  const [text, queue] = [proseMessages[language], new LineQueue()];
+  const terminal = TERMINALS.find((id) => run.session.terminal(id).state === "ready");
+  if (terminal === undefined) throw new Error(text.noTerminal);
+  const view = () => run.session.terminal(terminal);
+  const signal = (signal: "interrupt" | "end-of-input") => run.apply({ kind: "signal", terminal, signal });
+  if (view().lines.length > 0) await run.apply({ kind: "console", terminal, line: "clear" });
+  queue.add(0, view(), commands, "block");
+  let isIncomplete = false;
+  return {
+    run,
+    async feed() {
+      const [{ state, editing }, action] = [view(), queue.next([view()])];
+      isIncomplete ||= !action && (state === "continuing" || editing !== undefined);
+      if (action) await run.apply({ ...action, terminal });
+      else if (state === "producing") await signal("end-of-input");
+      else if (state === "continuing" || editing) await signal("interrupt");
+      return action?.kind === "console";
+    },
+    stop: () => signal("interrupt"),
+    state() {
+      const { lines, running, hasFailed } = view();
+      const printed = lines.flatMap(({ kind, text }) =>
+        (kind === "stdout" && text !== "^C") || kind === "stderr" ? { text, isError: kind === "stderr" } : [],
+      );
+      const hints = lines.flatMap(({ kind, message }) => (kind === "hint" && message ? message[language] : []));
+      const last = lines.slice(lines.findLastIndex(({ kind }) => kind === "command"));
+      const typed = last.filter(({ kind }) => kind === "command" || kind === "input");
+      return {
+        printed,
+        isRunning: running || queue.of(0).length > 0,
+        sent: 0,
+        // The terminal may have dropped the command for its output.
+        isConsumer: CONSUMER_COMMAND.test(typed.map(({ text }) => text).join() || commands),
+        hasReceived: last.some(({ kind }) => kind === "stdout"),
+        problems: isIncomplete ? [text.needsInput] : hasFailed ? [text.commandFailed, ...hints] : [],
+      };
+    },
+  };
+}
+
+/** For a program that has been started. */
+export function javaJob(run: LiveRun, name: string, language: Language): Job {
+  let wasStopped = false;
+  return {
+    run,
+    stop() {
+      wasStopped = true;
+      return run.apply({ kind: "client", name, command: "close" });
+    },
+    state() {
+      const process = run.session.javaProcess(name, false);
+      if (!process) throw new Error(run.journal.at(-1)?.error?.[language] ?? run.problem?.[language]);
+      const printed = [...process.earlierOutput.flat(), ...process.output];
+      return {
+        printed,
+        isRunning: isAlive(process),
+        sent: process.sent,
+        isConsumer: hasConsumer(run.controls, name),
+        hasReceived: process.waitingConsumers.length === 0,
+        problems: programProblems(process, language, wasStopped),
+      };
+    },
+  };
+}
+
+/** If the lab has facts, they decide whether the program's failed sends are its failure. */
+export function scenarioJob(run: LiveRun, client: string, language: Language): Job {
+  const program = javaJob(run, client, language);
+  return {
+    run,
+    state() {
+      const isRunning = !run.controls.programsEnded;
+      return {
+        ...program.state(),
+        isRunning,
+        problems: isRunning ? [] : scenarioProblems(run.session, client, language),
+      };
+    },
+  };
+}
+
+function scenarioProblems(session: Session, client: string, language: Language): string[] {
+  const { facts, failures } = session.checks();
+  const structural = facts.filter(({ holds }) => holds !== undefined);
+  const own = structural.length > 0 ? [] : (session.javaProcess(client, false)?.problems ?? []);
+  return [
+    ...[...failures, ...own].map((problem) => problem[language]),
+    ...structural.flatMap(({ holds, text, value = "–", expected }) =>
+      holds ? [] : proseMessages[language].factFails(text[language], String(value), String(expected)),
+    ),
+  ];
+}

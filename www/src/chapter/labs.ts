@@ -1,0 +1,36 @@
+// Which of a chapter's labs a name or a block means.
+
+import { fileName } from "../lab/attributes.js";
+import type { ProseMessages } from "../messages/prose.js";
+import { NEW_CLUSTER } from "./attributes.js";
+import type { Block, Tag } from "./blocks.js";
+
+/** For blocks without a lab: one broker without topics, as a tutorial starts with. */
+export const EMPTY_CLUSTER = "playground-single";
+
+export interface Lab extends Tag {
+  id: string;
+  experiment: string;
+  src: string;
+  mode: string;
+}
+
+function experimentOf(lab: Lab): string {
+  const file = lab.src || lab.getAttribute("data-file-name");
+  return lab.experiment || (file ? fileName(new URL(file, "file:///")) : "");
+}
+
+/** `name` is the id of a lab, or else its experiment or file. Without one, it means all. */
+export function labsNamed<L extends Lab>(labs: L[], name: string, text: ProseMessages): [L, ...L[]] {
+  const named = labs.filter(({ id }) => !name || id === name);
+  const [first, ...others] = named.length > 0 ? named : labs.filter((lab) => experimentOf(lab) === name);
+  if (first) return [first, ...others];
+  throw new Error(text.noLab(name, labs.map((lab) => lab.id || experimentOf(lab)).filter(Boolean)));
+}
+
+/** For a block that names none. Undefined if it gets an empty broker. */
+export function defaultLab<L extends Lab>(labs: L[], { section }: Block): L | undefined {
+  return labs.find((lab) =>
+    section ? lab === section : lab.mode === "playground" && lab.getAttribute(NEW_CLUSTER) === null,
+  );
+}

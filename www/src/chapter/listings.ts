@@ -1,0 +1,58 @@
+// A chapter's Java as the compiler takes it: each listing with its hidden set-up, and the others for their classes.
+
+import type { JavaCheck, Source } from "../engine/index.js";
+import { LocalizedError } from "../error-message.js";
+import { javaMessages } from "../messages/java.js";
+import { proseMessages } from "../messages/prose.js";
+import { positionText } from "../views/java/position.js";
+import { textOf, type Block, type Chapter } from "./blocks.js";
+import { standaloneFiles, type Listing } from "./listing-files.js";
+
+const TYPE_NAME = /^[ \t]*(?:\w+ +){0,3}(?:class|interface|enum|record)\s+([\p{L}\p{N}_$]+)/mu;
+
+/** The class that a fragment is put in. */
+const FRAGMENT = "Listing";
+
+export interface Compiler {
+  checkJava(sources: Source[], earlier: number): JavaCheck;
+}
+
+const className = (text: string): string | undefined => TYPE_NAME.exec(text)?.[1];
+const mainClass = (text: string): string | undefined => (/\bvoid\s+main\b/.test(text) ? className(text) : undefined);
+
+/** After its client, or its class if it has a `main`. It is unique in the chapter. `word` names any other. */
+export function programName({ java }: Chapter, block: Block, word: string): string {
+  const listings = java.flatMap(({ fence, setup }) => (setup ? fence : []));
+  const [names, index] = [listings.map(({ text }) => mainClass(text)), listings.indexOf(block)];
+  const name = names[index]?.slice(0, 50);
+  return block.client || (name !== undefined && names.indexOf(name) === index ? name : `${name ?? word} ${index + 1}`);
+}
+
+/** The nearest earlier block comes first among the others, since a text may revise a class. */
+export function compileBlock(compiler: Compiler, { java }: Chapter, block: Block, args: string[] = []): JavaCheck {
+  const index = java.findIndex(({ fence }) => fence === block);
+  const sources = java.map(({ fence, setup = [] }): Source => {
+    const [text, isOwn] = [textOf(fence), fence === block];
+    const name = `${(isOwn ? mainClass(text) : className(text)) ?? FRAGMENT}.java`;
+    return { name, text, setup: setup.map(textOf).join("\n"), arguments: isOwn ? args : [] };
+  });
+  return compiler.checkJava([...sources.slice(0, index + 1).reverse(), ...sources.slice(index + 1)], index);
+}
+
+/** The programs among the blocks of one lab. Of several for one client, the first counts. */
+export function clientListings(compiler: Compiler, chapter: Chapter, blocks: Block[], args?: string[]): Listing[] {
+  const isFirst = (block: Block, index: number): boolean =>
+    block.client !== "" && blocks.findIndex(({ client }) => client === block.client) === index;
+  return blocks.filter(isFirst).map((block, index) => {
+    const { client, language, shellSetup } = block;
+    if (language !== "java" || shellSetup.length > 0)
+      throw new LocalizedError((language) => proseMessages[language].clientNeedsJava(client));
+    const check = compileBlock(compiler, chapter, block, index === 0 ? args : []);
+    const [error] = check.errors;
+    if (!error) return { client, files: check.sources, standalone: standaloneFiles(client, check) };
+    throw new LocalizedError(
+      (language) =>
+        `${client}: ${positionText(error, check.sources, javaMessages[language])}: ${error.message[language]}`,
+    );
+  });
+}

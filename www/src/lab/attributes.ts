@@ -1,0 +1,47 @@
+// The values of the attributes of <step-lab>. Errors name the attribute and the fix.
+
+import type { Tab } from "../engine/index.js";
+import type { LabMessages } from "../messages/lab.js";
+
+export const DEFAULT_PLAYGROUND = "playground";
+const SEED_MAX = 2n ** 64n - 1n;
+const TABS: readonly Tab[] = ["cluster", "sequence", "files", "code", "output", "chart"];
+
+/** What links call the experiment in a file. */
+export const fileName = (url: URL): string =>
+  /([^/]+?)(\/experiment)?(\.toml)?$/.exec(url.pathname)?.[1] ?? "experiment";
+
+export function parseSeed(seed: string, text: LabMessages): bigint | undefined {
+  if (seed.trim() === "") return undefined;
+  if (!/^\s*\d{1,20}\s*$/.test(seed) || BigInt(seed) > SEED_MAX) throw new Error(text.errors.seed(seed));
+  return BigInt(seed);
+}
+
+/** Reads `acks=all, min.insync.replicas=2`. Commas, semicolons and spaces all separate. */
+export function parseKnobs(knobs: string, text: LabMessages): Record<string, string> {
+  const pairs = knobs
+    .replace(/\s*=\s*/g, "=")
+    .split(/[\s,;，；]+/)
+    .filter(Boolean)
+    .map((pair) => /^([^=]+)=(.+)$/.exec(pair)?.slice(1));
+  if (!pairs.every((pair) => pair !== undefined)) throw new Error(text.errors.knobs(knobs));
+  return Object.fromEntries(pairs) as Record<string, string>;
+}
+
+/** The attribute counts from 1, the result from 0. */
+export function parseStep(step: string, text: LabMessages): number | "last" | undefined {
+  if (step === "") return undefined;
+  if (step === "last") return step;
+  if (!/^[1-9]\d*$/.test(step)) throw new Error(text.errors.step(step));
+  return Number(step) - 1;
+}
+
+export function tabNamed(view: string): Tab | undefined {
+  return TABS.find((name) => name === view.toLowerCase());
+}
+
+export function parseView(view: string, text: LabMessages): Tab | undefined {
+  const tab = tabNamed(view);
+  if (view !== "" && !tab) throw new Error(text.errors.view(view, TABS.join(", ")));
+  return tab;
+}

@@ -1,0 +1,78 @@
+// The reader's edit of a host's code block, which is saved with each change. The host's markup stays as it is.
+
+import { CodeBlock } from "../code-block.js";
+import { SavedTexts } from "../lab/saved-texts.js";
+import { edits } from "./page-chapter.js";
+
+/** A highlighter that runs in the browser may change the white space. */
+const normalized = (text: string): string => text.trim().replace(/\s+/g, " ");
+
+export class BlockEdit {
+  readonly block: CodeBlock;
+  readonly #original: string;
+  readonly #saved: SavedTexts;
+  #occurrence: number | undefined;
+
+  constructor(block: CodeBlock) {
+    this.block = block;
+    this.#original = normalized(block.text);
+    // The key has the author's text, so an edit stays with its block when the author adds others.
+    this.#saved = new SavedTexts(`steplog:${location.pathname}:block:${this.#original}`);
+    const saved = !this.#saved.isEmpty && this.#saved.get(this.#name);
+    if (saved) edits.set(block.code, saved);
+    else edits.delete(block.code);
+  }
+
+  /** The number of earlier blocks with the same text. It reads the whole page, so it is used only for an edit. */
+  get #name(): string {
+    this.#occurrence ??= CodeBlock.inside(document)
+      .filter(({ text }) => normalized(text) === this.#original)
+      .findIndex(({ code }) => code === this.block.code);
+    return String(this.#occurrence);
+  }
+
+  get isOpen(): boolean {
+    return edits.has(this.block.code);
+  }
+
+  get text(): string {
+    return edits.get(this.block.code) ?? this.block.text;
+  }
+
+  set text(text: string) {
+    edits.set(this.block.code, text);
+    this.#saved.set(this.#name, this.isChanged ? text : "");
+  }
+
+  open(): void {
+    edits.set(this.block.code, this.text);
+  }
+
+  get isChanged(): boolean {
+    return this.isOpen && this.text.trim() !== this.block.text.trim();
+  }
+
+  get isSaved(): boolean {
+    return !this.#saved.isRefused;
+  }
+
+  /** Whether the host has removed the block, or has put another listing in its element. */
+  get isStale(): boolean {
+    return !this.block.code.isConnected || normalized(this.block.text) !== this.#original;
+  }
+
+  get canRestore(): boolean {
+    return !this.#saved.isEmpty && this.#saved.canRestore(this.#name);
+  }
+
+  /** An edit that `reset` or another tab has replaced. */
+  takeBackup(): string {
+    return this.#saved.restore(this.#name);
+  }
+
+  /** Shows the author's text, also on later visits. */
+  reset(): void {
+    if (this.isChanged) this.#saved.discard(this.#name);
+    edits.delete(this.block.code);
+  }
+}

@@ -1,0 +1,149 @@
+// <step-stage>: the picture of the cluster on which a code block runs, with the menus of its cards. A page has one at a
+// time: below the block, or over the lab beside it.
+
+import { css, html, nothing, type TemplateResult } from "lit";
+import { property } from "lit/decorators.js";
+
+import { caption } from "../captions.js";
+import { clientLabels } from "../client-labels.js";
+import { customElement } from "../custom-element.js";
+import type { Scene } from "../engine/index.js";
+import { seconds } from "../format.js";
+import type { Command } from "../lab/commands.js";
+import { knobs } from "../lab/controls.js";
+import { knobsOf, type Knobs } from "../lab/storyboards.js";
+import { proseMessages } from "../messages/prose.js";
+import type { PlaygroundCommand } from "../playground/commands.js";
+import type { LiveRun } from "../playground/live-run.js";
+import { cardMenu } from "../playground/menus.js";
+import type { StepPlayground, Watcher } from "../playground/playground.js";
+import { isAlive } from "../playground/processes.js";
+import { Viewer, type Parts, type ShownPart } from "../playground/viewer.js";
+
+/** How long time runs after an action in the picture: enough for a broker to be fenced, and for a failover. */
+const AFTER_ACTION_US = 20e6;
+
+export interface StageListener {
+  close(): void;
+  /** Only for a lab's scenario. */
+  rerun: ((knobs: Knobs) => void) | undefined;
+}
+
+@customElement("step-stage")
+export class Stage extends Viewer<LiveRun> {
+  @property({ attribute: false }) playground!: StepPlayground;
+  @property({ attribute: false }) listener!: StageListener;
+  /** The block's code, and the name of its program. */
+  @property({ attribute: false }) code = "";
+  @property({ attribute: false }) program = "";
+  /** The programs of other blocks that had ended when this one started. */
+  #ended: string[] = [];
+  protected override readonly ownsRun = false;
+  #runsUntilUs = -1;
+  readonly #watcher: Watcher = {
+    isRunning: () => (this.run?.state.position.us ?? 0) < this.#runsUntilUs,
+    requestUpdate: () => this.moved(true),
+  };
+  protected override readonly rendersFromSession = true;
+
+  static override styles = [
+    Viewer.styles,
+    css`
+      :host {
+        --step-height: 264px;
+        margin-top: 6px;
+      }
+      :host([covers]) {
+        --step-height: 100%;
+        position: absolute;
+        inset: 0;
+        margin: 0;
+      }
+      :host(:not([covers])) :is(.heading, .activity, .legend),
+      .card .quick-send,
+      .knobs > .link {
+        display: none;
+      }
+      :host .lab .pane.picture {
+        border: 0;
+      }
+      .knobs {
+        border-radius: 11px 11px 0 0;
+      }
+      time {
+        position: absolute;
+        right: 12px;
+        bottom: 6px;
+        color: var(--_soft);
+        font: 12px var(--_mono);
+      }
+      /* The cards are stacked. */
+      @media (max-width: 560px) {
+        :host {
+          --step-height: 340px;
+        }
+      }
+    `,
+  ];
+
+  protected override get run(): LiveRun | undefined {
+    return this.playground.run;
+  }
+
+  /** A program that is being stepped stays at its line. */
+  protected override get playsAfterAction(): boolean {
+    return !this.playground.java?.isHeld;
+  }
+
+  override connectedCallback(): void {
+    super.connectedCallback();
+    this.reportedErrors = this.run?.journal.filter(({ error }) => error).length ?? 0;
+    const added = this.run?.journal.flatMap(({ action }) => (action.kind === "run-java" ? action.name : [])) ?? [];
+    this.#ended = added.filter((name) => name !== this.program && !isAlive(this.playground.java?.process(name)));
+    this.playground.watchers.add(this.#watcher);
+  }
+
+  override disconnectedCallback(): void {
+    super.disconnectedCallback();
+    this.playground.watchers.delete(this.#watcher);
+  }
+
+  protected override async handle(command: Command | PlaygroundCommand, run: LiveRun): Promise<void> {
+    if (command.do === "apply" && command.action.kind === "knob")
+      return this.listener.rerun?.({ ...knobsOf(run.state.lesson), [command.action.name]: command.action.value });
+    if (command.do === "apply") this.#runsUntilUs = run.state.position.us + AFTER_ACTION_US;
+    await super.handle(command, run);
+    this.playground.requestUpdate();
+  }
+
+  /** A chapter's cluster fills up, so it draws the topics that the block names, if any, and the clients that matter. */
+  protected override shownPart({ controls, session }: LiveRun): ShownPart {
+    const words: string[] = this.listener.rerun ? [] : (this.code.match(/[\w.-]+/g) ?? []);
+    const topics = controls.topics.flatMap(({ name }) => (words.includes(name) ? name : []));
+    if (this.#ended.length === 0) return { topics };
+    const cards = session.scene({ columns: 1, chips: 1 }).clients.map(({ name }) => name);
+    return { topics, cards: cards.filter((card) => !this.#ended.some((name) => `${card}/`.startsWith(`${name}/`))) };
+  }
+
+  override render(): TemplateResult | typeof nothing {
+    return this.run ? this.renderRun(this.run) : nothing;
+  }
+
+  protected override parts({ state, marks, controls, playing, speed }: LiveRun, scene: Scene): Parts {
+    const [{ language, listener }, { lesson, timeline, position }] = [this, state];
+    const [text, isScenario] = [proseMessages[language], listener.rerun !== undefined];
+    const offered = lesson.knobs.filter(({ name }) => !this.playground.opening.fixedKnobs?.includes(name));
+    return {
+      heading: html`<h2 id="title">${isScenario ? lesson.title[language] : text.stageTitle}</h2>
+        <button class="link" @click=${() => listener.close()}>${text.backToLab}</button>`,
+      bars: html`${isScenario && offered.length > 0 ? knobs({ ...state, lesson: { ...lesson, knobs: offered } }, language) : nothing}`,
+      counters: isScenario ? scene.counters : [],
+      activity: caption(marks, timeline, language),
+      clock: html`<time>${playing && speed > 1 ? `${speed}× ` : nothing}${seconds(position.us)}</time>`,
+      popover: (shown) =>
+        "menu" in shown && shown.menu === "card"
+          ? cardMenu(shown.card, controls, clientLabels(lesson.clients, language), language, false)
+          : undefined,
+    };
+  }
+}
