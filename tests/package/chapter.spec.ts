@@ -58,6 +58,17 @@ const CHAPTERS: [chapter: string, failure?: RegExp][] = [
   [CREATE + sh(CONSUME) + prints("v"), /other than/],
   [sh("docker kill kafka\ndocker start kafka") + CREATE],
   [inLab(COMMITS_FIRST) + prints("t-0@0 v0\nt-0@1 v1\nt-0@2 v2")],
+  [marked("fails", java("producer.sned(1);")), /must not compile/],
+  [marked('fails="compile"', java("producer.sned(1);"))],
+  [java(`${SEND} try { List.of().get(0); } catch (Exception e) { e.printStackTrace(); }`), /has an error.*Index/],
+  [java(`${SEND} var pool = Executors.newFixedThreadPool(1); pool.submit(() -> 1 / 0); pool.shutdown();`), /by zero/],
+  [sh(`echo abc | ${tool("console-producer", "--topic t --producer-property max.request.size=1")}`), /has an error/],
+  [java(SEND) + sh(`${CONSUME} --max-messages 2`), /has not ended/],
+  [java(SEND) + sh(`${CONSUME} --timeout-ms 9000`)],
+  [sh("docker kill kafka") + sh(CONSUME), /every broker is down/],
+  [sh("export BS=localhost:9092") + CREATE.replace("localhost:9092", "$BS")],
+  [inLab(WHOLE_CLASS.replace("var consumer", 'own.putAll(Map.of("max.poll.records", 1)); $&')), /never began/],
+  [java(`${SEND} System.out.println(1); new Error().printStackTrace();`) + prints("1"), /has an error/],
   [inLab(WHOLE_CLASS)],
   [inLab(WHOLE_CLASS).replace("src=", 'knobs="batch=2" src='), /fault 1 of the lab never began/],
   [inLab(COMMITS_LAST), /is 8, but must be 3/],
@@ -82,6 +93,8 @@ test("check names the line of an error and of what it skips, and refuses markup 
   for (const [text, status, message] of [
     [(nested + fence("python", "1")).replaceAll("\n", "\r\n"), 1, /^a.md:11: FAILED.*^a.md:16: skipped/ms],
     [fence("python", "1"), 2, /no block can run/],
+    [`<step-lab experiment="acks-9"></step-lab>\n\n${CREATE}`, 2, /a.md:1: there is no experiment/],
+    [inLab(SEND).replaceAll("command", "comand"), 2, /a.md:3: unknown element/],
     [prints("a") + CREATE, 2, /a.md:3: this output/],
     [CREATE + marked("ouput", fence("text", "a")), 2, /a.md:5: .*did you mean `data-step-output`/],
     [CREATE + prints("a").replace(">\n\n", ">\n"), 2, /a.md:6: .*blank line/],
@@ -99,7 +112,11 @@ test("html does not replace a page that it has not written", async () => {
 });
 
 test("with both tarballs and nothing on PATH, a listing meets its crash on real processes", async () => {
-  const directory = project({ "a.md": inLab(COMMITS_FIRST), "Ledger.java": COMMITS_LAST, "package.json": "{}" });
+  const directory = project({
+    "a.md": marked("setup", CREATE) + java(SEND) + inLab(COMMITS_FIRST),
+    "Ledger.java": COMMITS_LAST,
+    "package.json": "{}",
+  });
   const { version } = JSON.parse(readFileSync(join(installed, "package.json"), "utf8")) as { version: string };
   await npm(directory, "install", "--offline", tarball, await packNative(newDirectory(), nativeBinary, version, []));
   for (const mode of [[], ["--real"]])

@@ -45,6 +45,9 @@ pub struct JavaProcess {
     summary: Vec<Message>,
     /// What has gone wrong, whatever its exit status.
     problems: Vec<Message>,
+    /// The first exception of a task. The program may have handled it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    task_failure: Option<String>,
     /// What the simulator does differently.
     notices: Vec<Message>,
 }
@@ -140,8 +143,9 @@ impl Session {
             idle.extend((!idle.contains(&why)).then_some(why));
             waiting_consumers.extend(reads.map(|subscription| WaitingConsumer { subscription, deserializers }));
         }
-        let is_silent =
-            matches!(lifecycle.ending, Some(Ending::Exited { .. } | Ending::Killed)) && java.output.is_empty() && java.earlier_output.iter().all(Vec::is_empty);
+        let is_silent = matches!(lifecycle.ending, Some(Ending::Exited { .. } | Ending::Killed))
+            && java.output.is_empty()
+            && java.earlier_output.iter().all(Vec::is_empty);
         Ok(Some(JavaProcess {
             will_restart: lifecycle.ending.is_some() && (programs.is_scripted(index) || later.any(starts_it)),
             files: java.files.to_vec(),
@@ -166,6 +170,7 @@ impl Session {
             waiting_consumers,
             log: java.log.iter().map(|line| ClientLogLine::clone(line)).collect(),
             summary: if is_silent { summary(java.activity, &observer) } else { Vec::new() },
+            task_failure: java.activity.task_failure.clone(),
             problems: java.activity.problems(),
             notices: java.activity.notices(),
         }))

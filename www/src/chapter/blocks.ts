@@ -10,6 +10,8 @@ const SHELL =
 /** On a container whose name the console takes for a node's. */
 const NODE_COMMAND =
   /\b(docker|podman)([ -]compose)?\s+(kill|stop|start|restart|pause|unpause)\s+(\S*(kafka|broker)|(k|node)-?\d\b)/;
+/** A variable with a broker's address, or a file for a tool. Later blocks need them. */
+const PREPARATION = /^(\$ )?(export \w+=["']?[\w.-]+:\d?909\d|cat (?=.*<<).*\.(json|properties)\b)/m;
 /** What JSX and Python-Markdown write for the attribute without a value. */
 const NO_VALUE = ["true", ALL_BLOCKS];
 
@@ -40,7 +42,7 @@ export interface Block extends Fence {
   client: string;
   shellSetup: Fence[];
   expected?: Fence;
-  mustFail: boolean;
+  mustFail: "compile" | "run" | undefined;
 }
 
 export interface Chapter {
@@ -63,7 +65,7 @@ function reasonToSkip({ language = "sh", text }: Fence, scope: string): Chapter[
   if (language !== "java" && !SHELL.test(language)) return "language";
   if (scope === "off") return "excluded";
   if (language === "java") return isPlainKafkaJava(text) ? undefined : "java";
-  return KAFKA_COMMAND.test(text) || NODE_COMMAND.test(text) ? undefined : "shell";
+  return [KAFKA_COMMAND, NODE_COMMAND, PREPARATION].some((pattern) => pattern.test(text)) ? undefined : "shell";
 }
 
 /** A part that is no code block begins a section. `pageScope` is the value of `data-step-commands` for the whole page. */
@@ -78,12 +80,13 @@ export function readChapter(parts: (Fence | Tag)[], pageScope = "off"): Chapter 
     if (reason) return void chapter.skipped.push({ fence, reason });
     if (command && commands.has(command)) return void chapter.unused.push({ fence, reason: "second" });
     if (command) commands.add(command);
-    const block = Object.assign(fence, {
+    const failure = attribute(fence, "data-step-fails");
+    const block = Object.assign<Fence, Omit<Block, keyof Fence>>(fence, {
       lab: command ? (command.getAttribute("for") ?? "") : NO_VALUE.includes(scope) ? "" : scope,
       section,
       client: command?.getAttribute("as") ?? "",
       shellSetup: shellSetup.splice(0),
-      mustFail: attribute(fence, "data-step-fails") !== undefined,
+      mustFail: failure === undefined || failure === "compile" ? failure : "run",
     });
     chapter.blocks.push(block);
     return block;
@@ -102,6 +105,8 @@ export function readChapter(parts: (Fence | Tag)[], pageScope = "off"): Chapter 
       chapter.java.push({ fence: part, setup: undefined });
     }
   }
-  chapter.unused.push(...shellSetup.map((fence) => ({ fence, reason: "setup" }) as const));
+  // Any listing can use a class.
+  const unusedJava = javaSetup.filter(({ text }) => !/\b(class|interface|enum|record) \p{Lu}/u.test(text));
+  chapter.unused.push(...[...unusedJava, ...shellSetup].map((fence) => ({ fence, reason: "setup" }) as const));
   return chapter;
 }

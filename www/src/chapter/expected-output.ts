@@ -10,8 +10,10 @@ const normalized = (lines: string[]): string[] => lines.flatMap((line) => line.t
 /** Both ends of a line are marked, so that the line before a wildcard must be whole. */
 const marked = (line: string): string => `\r${line}\n`;
 
-function matches(lines: string[], expected: string): boolean {
-  const text = normalized(lines).map(marked).join("");
+export function matches(printed: PrintedLine[], expected: string): boolean {
+  const text = normalized(printed.map(({ text }) => text))
+    .map(marked)
+    .join("");
   const pattern = normalized(expected.split("\n")).map((line) => (line === WILDCARD ? line : marked(line)));
   const [first = "", ...pieces] = pattern.join("").split(WILDCARD);
   const last = pieces.pop();
@@ -28,10 +30,5 @@ function matches(lines: string[], expected: string): boolean {
 /** The expected text may leave out all of standard error. */
 export function isExpected(printed: PrintedLine[], expected: string): boolean {
   const streams = [printed, printed.filter(({ isError }) => !isError)];
-  return streams.some((lines) =>
-    matches(
-      lines.map(({ text }) => text),
-      expected,
-    ),
-  );
+  return streams.some((lines) => matches(lines, expected));
 }

@@ -1,6 +1,7 @@
 // A block that runs without a reader: what it has printed, whether it has ended, and what has gone wrong.
 
 import type { PrintedLine, Session } from "../engine/index.js";
+import { ENDLESS_CONSUMER } from "../kafka-command.js";
 import type { Language } from "../messages/language.js";
 import { proseMessages } from "../messages/prose.js";
 import { LineQueue } from "../playground/line-queue.js";
@@ -9,7 +10,8 @@ import { hasConsumer, isAlive, programProblems } from "../playground/processes.j
 
 /** The first terminal is the reader's. */
 const TERMINALS = [3, 2, 1];
-const CONSUMER_COMMAND = /console.(share.)?consumer|\b(kcat|kafkacat)\b/;
+/** Kafka's tools exit with 0 after these. A consumer's `--timeout-ms` ends with such a line too. */
+const TOOL_ERROR = /^Error: \p{Lu}|^>*\[[\d :,-]+\] ERROR (?!Error processing message, terminating)/u;
 
 export interface JobState {
   printed: PrintedLine[];
@@ -20,6 +22,9 @@ export interface JobState {
   isConsumer: boolean;
   hasReceived: boolean;
   problems: string[];
+  /** An error that it has survived, which may be what the block is to show. */
+  error: string | undefined;
+  notes?: string[];
 }
 
 export interface Job {
@@ -64,8 +69,9 @@ export async function shellJob(run: LiveRun, commands: string, language: Languag
         isRunning: running || queue.of(0).length > 0,
         sent: 0,
         // The terminal may have dropped the command for its output.
-        isConsumer: CONSUMER_COMMAND.test(typed.map(({ text }) => text).join() || commands),
+        isConsumer: ENDLESS_CONSUMER.test(typed.map(({ text }) => text).join() || commands),
         hasReceived: last.some(({ kind }) => kind === "stdout"),
+        error: printed.find(({ text }) => TOOL_ERROR.test(text))?.text,
         problems: isIncomplete ? [text.needsInput] : hasFailed ? [text.commandFailed, ...hints] : [],
       };
     },
@@ -91,6 +97,7 @@ export function javaJob(run: LiveRun, name: string, language: Language): Job {
         sent: process.sent,
         isConsumer: hasConsumer(run.controls, name),
         hasReceived: process.waitingConsumers.length === 0,
+        error: process.taskFailure ?? printed.find((_, index) => printed[index + 1]?.text.startsWith("\tat "))?.text,
         problems: programProblems(process, language, wasStopped),
       };
     },
@@ -107,20 +114,20 @@ export function scenarioJob(run: LiveRun, client: string, language: Language): J
       return {
         ...program.state(),
         isRunning,
-        problems: isRunning ? [] : scenarioProblems(run.session, client, language),
+        ...(!isRunning && scenarioVerdict(run.session, client, language)),
       };
     },
   };
 }
 
-function scenarioProblems(session: Session, client: string, language: Language): string[] {
-  const { facts, failures } = session.checks();
-  const structural = facts.filter(({ holds }) => holds !== undefined);
-  const own = structural.length > 0 ? [] : (session.javaProcess(client, false)?.problems ?? []);
-  return [
-    ...[...failures, ...own].map((problem) => problem[language]),
-    ...structural.flatMap(({ holds, text, value = "–", expected }) =>
-      holds ? [] : proseMessages[language].factFails(text[language], String(value), String(expected)),
-    ),
-  ];
+function scenarioVerdict(session: Session, client: string, language: Language): Partial<JobState> {
+  const [{ facts, failures }, text] = [session.checks(), proseMessages[language]];
+  const problems = failures.map((failure) => failure[language]);
+  for (const { text: fact, value = "–", expected } of facts.filter(({ holds }) => holds === false))
+    problems.push(text.factFails(fact[language], String(value), String(expected)));
+  if (problems.length > 0 || facts.some(({ holds }) => holds)) return { problems, error: undefined };
+  return {
+    problems: session.javaProcess(client, false)?.problems.map((problem) => problem[language]) ?? [],
+    notes: facts.some(({ kind }) => kind === "structural") ? [text.notJudged] : [],
+  };
 }

@@ -3,7 +3,7 @@
 import { fileName } from "../lab/attributes.js";
 import type { ProseMessages } from "../messages/prose.js";
 import { NEW_CLUSTER } from "./attributes.js";
-import type { Block, Tag } from "./blocks.js";
+import type { Block, Chapter, Tag } from "./blocks.js";
 
 /** For blocks without a lab: one broker without topics, as a tutorial starts with. */
 export const EMPTY_CLUSTER = "playground-single";
@@ -33,4 +33,15 @@ export function defaultLab<L extends Lab>(labs: L[], { section }: Block): L | un
   return labs.find((lab) =>
     section ? lab === section : lab.mode === "playground" && lab.getAttribute(NEW_CLUSTER) === null,
   );
+}
+
+export function blocksOn(lab: Tag, { blocks }: Chapter, labOf: (block: Block) => Tag | undefined): Block[] {
+  return blocks.filter((block) => {
+    try {
+      return labOf(block) === lab;
+    } catch {
+      // A block that names no lab of the chapter says so when it is run.
+      return false;
+    }
+  });
 }

@@ -9,7 +9,7 @@ import { proseMessages } from "../messages/prose.js";
 import type { LiveRun } from "../playground/live-run.js";
 import { positionText } from "../views/java/position.js";
 import { textOf, type Block, type Chapter, type Fence, type Tag } from "./blocks.js";
-import { isExpected } from "./expected-output.js";
+import { isExpected, matches } from "./expected-output.js";
 import { javaJob, scenarioJob, shellJob, type Job } from "./jobs.js";
 import { compileBlock, programName, type Compiler } from "./listings.js";
 
@@ -33,13 +33,16 @@ export interface Result {
   block: Block;
   printed: PrintedLine[];
   sent?: number;
-  /** Empty if it has passed. */
+  hasOtherOutput?: boolean;
+  /** Besides its output. */
   problems: string[];
   /** What a pass does not show. */
   notes: string[];
   /** The first, if it is in the block's own text. */
   compileError?: CompileError | undefined;
 }
+
+type Ending = "ended" | "idle" | "endless" | "stuck";
 
 /** By run: the `<pre>` of each block and set-up, in the order in which they have started. */
 const histories = new WeakMap<LiveRun, Tag[]>();
@@ -51,7 +54,7 @@ export function historyOf(run: LiveRun): Tag[] {
 }
 
 /** Lets time pass until it has ended, is a consumer that has nothing to do, or has reached the time limit. */
-async function wait(job: Job): Promise<"ended" | "idle" | "endless" | "stuck"> {
+async function wait(job: Job): Promise<Ending> {
   let [us, quietUs, last] = [0, 0, ""];
   for (;;) {
     if (await job.feed?.()) {
@@ -59,7 +62,8 @@ async function wait(job: Job): Promise<"ended" | "idle" | "endless" | "stuck"> {
       continue;
     }
     const { isRunning, isConsumer, printed, sent } = job.state();
-    const progress = [sent, printed.length, printed.at(-1)?.text].join();
+    const output = printed.filter(({ isError }) => !isError);
+    const progress = [sent, output.length, output.at(-1)?.text].join();
     if (!isRunning) return "ended";
     if (progress !== last) [quietUs, last] = [0, progress];
     const isQuiet = quietUs >= CONSUMER_QUIET_S * 1e6;
@@ -72,19 +76,24 @@ async function wait(job: Job): Promise<"ended" | "idle" | "endless" | "stuck"> {
   }
 }
 
-/** Gives Ctrl-C to what does not end by itself. `ending` is that of the wait so far. */
-async function finish(job: Job, ending: Awaited<ReturnType<typeof wait>>, language: Language) {
-  const [text, notes] = [proseMessages[language], new Array<string>()];
+/** Gives Ctrl-C to what does not end by itself. `ending` is that of the wait so far. Output that is `shown` may have errors. */
+async function finish(job: Job, ending: Ending, language: Language, shown?: Fence): Promise<Omit<Result, "block">> {
+  const [text, { run }, remarks] = [proseMessages[language], job, new Set<string>()];
   for (; ending === "idle" || ending === "endless"; ending = await wait(job)) {
-    notes.push(ending === "endless" ? text.endless(BLOCK_S_MAX) : job.state().hasReceived ? "" : text.receivedNothing);
+    if (ending === "endless") remarks.add(text.endless(BLOCK_S_MAX));
+    if (job.state().isConsumer && !job.state().hasReceived) remarks.add(text.receivedNothing);
     await job.stop?.();
   }
-  const { printed, sent, problems } = job.state();
+  const { printed, sent, problems, error, notes = [] } = job.state();
+  const isDown = run.controls.nodes.every(({ broker, commands }) => !broker || commands.includes("start"));
+  if (isDown && remarks.delete(text.receivedNothing)) problems.push(text.noBroker);
+  const showsErrors = shown && matches(printed, shown.text);
+  if (error !== undefined && !showsErrors && problems.length === 0) problems.push(text.unexpectedError(error));
   if (ending === "stuck") {
-    problems.push(job.run.problem?.[language] ?? (job.stop ? text.stuck(BLOCK_S_MAX) : text.labStuck(SCENARIO_S_MAX)));
-    if (!job.run.problem) await job.stop?.();
+    problems.push(run.problem?.[language] ?? (job.stop ? text.stuck(BLOCK_S_MAX) : text.labStuck(SCENARIO_S_MAX)));
+    if (!run.problem) await job.stop?.();
   }
-  return { printed, sent, problems, notes: notes.filter(Boolean) };
+  return { printed, sent, problems, notes: [...remarks, ...notes] };
 }
 
 /** Those that this run has not had yet. Rejects if one fails. */
@@ -126,13 +135,15 @@ async function start(host: Host, result: Result): Promise<Job | undefined> {
   return javaJob(run, name, language);
 }
 
-function judge(result: Result, language: Language): void {
+function judge(result: Result, phase: Block["mustFail"], language: Language): void {
   const [{ block, printed, problems }, text] = [result, proseMessages[language]];
-  if (block.mustFail) {
+  if (block.mustFail && block.mustFail !== phase && problems.length > 0)
+    problems.push(...(phase === "compile" ? [text.failsToCompile] : []));
+  else if (block.mustFail) {
     result.notes.push(...problems.slice(0, 1).map(text.failedAsMarked));
     result.problems = problems.length > 0 ? [] : [text.didNotFail];
   }
-  if (block.expected && !isExpected(printed, block.expected.text)) result.problems.push(text.otherOutput);
+  result.hasOtherOutput = block.expected !== undefined && !isExpected(printed, block.expected.text);
 }
 
 /** A consumer that has received none of its expected output goes on running beside the later blocks. */
@@ -148,10 +159,15 @@ export async function runBlocks(host: Host, blocks: Block[]): Promise<Result[]> 
         const [ending, { printed, hasReceived }] = [await wait(job), job.state()];
         const lacksOutput = expected && !isExpected(printed, expected.text) && (known || !hasReceived);
         if (ending === "idle" && lacksOutput && !isLastChance) return void waiting.set(result, job);
-        const { notes, ...outcome } = await finish(job, ending, host.language);
+        const { notes, ...outcome } = await finish(
+          job,
+          ending,
+          host.language,
+          result.block.mustFail ? undefined : expected,
+        );
         Object.assign(result, outcome).notes.push(...notes);
       }
-      judge(result, host.language);
+      judge(result, job ? "run" : "compile", host.language);
     } catch (error) {
       // That of a lab or a set-up is not the failure which a block may be marked with.
       result.problems = [messageOf(error, host.language)];

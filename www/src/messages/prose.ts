@@ -53,6 +53,12 @@ const en = {
   receivedNothing: "Its consumer received no record.",
   onlyCompiled: "It compiles, and has nothing to run.",
   supplied: (names: string[]): string => `It ran with samples for: ${names.join(", ")}.`,
+  unexpectedError: (error: string): string =>
+    `It has an error, and no marked output shows that this is meant: ${error}`,
+  noBroker: "It received nothing, since every broker is down.",
+  failsToCompile: 'If it must not compile, write data-step-fails="compile".',
+  notJudged: "None of the lab's facts applies to these knob values.",
+  beforeEdit: (value: string): string => `(the lab expects ${value} of the original listing)`,
 };
 
 export type ProseMessages = typeof en;
@@ -105,6 +111,11 @@ const zh: ProseMessages = {
   receivedNothing: "消费者没有收到任何消息。",
   onlyCompiled: "编译通过，没有可运行的语句。",
   supplied: (names) => `这些名字使用了示例值：${names.join("、")}。`,
+  unexpectedError: (error) => `出现了错误，且没有标记的输出表明这是有意的：${error}`,
+  noBroker: "所有 broker 都已停止，它没有收到任何消息。",
+  failsToCompile: '如果它本应无法编译，请写 data-step-fails="compile"。',
+  notJudged: "实验的预期结果都不适用于当前选项值。",
+  beforeEdit: (value) => `（原代码的预期值：${value}）`,
 };
 
 export const proseMessages: Record<Language, ProseMessages> = { en, zh };

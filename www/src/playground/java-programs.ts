@@ -220,14 +220,15 @@ export class JavaPrograms {
     const play = (style?: string): TemplateResult =>
       button(run.playing ? text.pause : text.resume, () => (run.playing ? this.showSteps(name) : this.resume()), style);
     const [hasSteps, isOfScenario] = [isAlive(process) || process.willRestart, this.#isOfScenario(name)];
-    const canCrash = !isOfScenario && isAlive(process) && !run.playing;
+    const canCrash = !run.state.lesson.isExercise && isAlive(process) && !run.playing;
     const crash = (): Promise<void> => run.apply({ kind: "client", name, command: "crash" }, false);
     // Starting a scenario's program again would replace the run, and with it the faults that the reader is following.
-    const atEnd = isOfScenario
-      ? play("primary")
-      : process.state.kind === "killed"
+    const atEnd =
+      process.state.kind === "killed" && !run.state.lesson.isExercise
         ? this.#restartButton(name, button, language)
-        : button(text.stepThrough, () => start(true), "primary");
+        : isOfScenario
+          ? play("primary")
+          : button(text.stepThrough, () => start(true), "primary");
     return html`${hasSteps ? button(text.step, step("next"), "primary") : atEnd}
     ${button(text.stepBack, step("previous"))} ${hasSteps ? play() : nothing}
     ${canCrash ? button(text.crash, crash) : nothing}

@@ -1,7 +1,7 @@
 // The lab on which a page's code block runs. A page or a section without one gets a hidden playground.
 
 import type { Block, Chapter, Tag } from "../chapter/blocks.js";
-import { EMPTY_CLUSTER, defaultLab } from "../chapter/labs.js";
+import { EMPTY_CLUSTER, blocksOn, defaultLab } from "../chapter/labs.js";
 import type { Listing } from "../chapter/listing-files.js";
 import { clientListings } from "../chapter/listings.js";
 import { loadJava } from "../engine/index.js";
@@ -47,19 +47,11 @@ function hiddenCluster(section: Tag | undefined): StepLab {
   return document.body.appendChild(lab);
 }
 
-export function blocksOn(lab: Element, { blocks }: Chapter): Block[] {
-  return blocks.filter((block) => {
-    try {
-      return (authorsLab(block) ?? hidden.get(block.section)) === lab;
-    } catch {
-      // A block that names no lab of the page says so when it is run.
-      return false;
-    }
-  });
-}
+export const blocksOfLab = (lab: Element, chapter: Chapter): Block[] =>
+  blocksOn(lab, chapter, (block) => authorsLab(block) ?? hidden.get(block.section));
 
 export async function listingsOfLab(lab: Element, withEdits: boolean): Promise<Listing[]> {
   const chapter = pageChapter(document, withEdits);
-  const blocks = blocksOn(lab, chapter).filter(({ client }) => client);
+  const blocks = blocksOfLab(lab, chapter).filter(({ client }) => client);
   return blocks.length > 0 ? clientListings(await loadJava(), chapter, blocks) : [];
 }

@@ -235,7 +235,7 @@ export abstract class BlockControls extends LitElement {
   }
 
   readonly #editorListener = {
-    run: (): void => void (this.isRunning() || this.attempt(() => this.start())),
+    run: (): void => void ((this.isRunning() && !this.command.as) || this.attempt(() => this.start())),
     changed: (text: string): void => {
       if (this.#edit) this.#edit.text = text;
       this.requestUpdate();
@@ -258,6 +258,7 @@ export abstract class BlockControls extends LitElement {
     this.failure = "";
     try {
       await act();
+      if (this.stepped()) await this.#run?.reclaimStage();
     } catch (error) {
       this.failure = messageOf(error, languageOf(this));
     }

@@ -13,7 +13,7 @@ import { languageOf } from "../messages/language.js";
 import { proseMessages } from "../messages/prose.js";
 import type { LiveRun } from "../playground/live-run.js";
 import type { StepPlayground } from "../playground/playground.js";
-import { blockCluster, blocksOn } from "./block-cluster.js";
+import { blockCluster, blocksOfLab } from "./block-cluster.js";
 import type { BlockControls } from "./block-controls.js";
 import { labBeside } from "./find-lab.js";
 import { Stage } from "./stage.js";
@@ -42,6 +42,7 @@ export class BlockRun {
   #covered: StepLab | undefined;
   /** Chosen in the picture. */
   #knobs: Knobs | undefined;
+  #reshow: (() => Promise<void>) | undefined;
   #isOpening = false;
   /** Since the copy of the lesson was requested. */
   #hasStepChanged = false;
@@ -54,18 +55,20 @@ export class BlockRun {
   /** Resolves once the block can start. */
   async open(chapter: Chapter, block: Block, args?: string[]): Promise<StepPlayground> {
     const [playground, run] = await this.#playgroundFor(chapter, block, args);
-    const due = block.client ? [] : [...this.#earlier(chapter, block), block];
+    const earlier = this.#earlier(chapter, block);
+    // A scenario and a copy of a lesson are new for each Run.
+    const isAlone = block.client !== "" || (playground.opening.stopsAtEvent !== undefined && !earlier[0]?.client);
+    const due = isAlone ? [block] : [...earlier, block];
     const [history, order] = [historyOf(run), due.map(({ tags }) => tags[0])];
     history.push(block.tags[0]);
     const started = history.filter((pre) => chapter.blocks.some(({ tags }) => tags[0] === pre));
-    const isAlone = block.client || (playground.opening.stopsAtEvent !== undefined && !due[0]?.client);
-    this.wasInOrder = Boolean(isAlone) || started.every((pre, index) => pre === order[index]);
+    this.wasInOrder = started.every((pre, index) => pre === order[index]);
     await runSetup(
       run,
       due.flatMap(({ shellSetup }) => shellSetup),
       languageOf(this.#controls),
     );
-    await this.#showStage(playground, chapter, block);
+    await (this.#reshow = () => this.#showStage(playground, chapter, block))();
     return playground;
   }
 
@@ -76,24 +79,19 @@ export class BlockRun {
     await (await this.#playgroundFor(chapter, block))[0].startOver();
     const open = async (earlier: Block): Promise<LiveRun> => (await this.#playgroundFor(chapter, earlier))[1];
     const earlier = this.#earlier(chapter, block);
-    // An edit may change a block's output.
-    for (const other of earlier) delete other.expected;
     const results = await runBlocks({ chapter, language, loadCompiler: loadJava, open }, earlier);
-    const failed = results.find(({ problems, block }) => problems.length > 0 && !block.client);
+    // An edit may change a block's output, and its lab's facts.
+    const failed = results.find(({ problems, block }) => !block.client && problems.length > 0);
     const heading = failed && proseMessages[language].earlierFailed(textOf(failed.block).trim().split("\n", 1).join());
     if (failed) throw new Error([heading, ...failed.problems].join("\n"));
   }
 
   /** On its cluster, from the last start of a scenario. */
   #earlier(chapter: Chapter, block: Block): Block[] {
-    const all = blocksOn(blockCluster(block), chapter);
+    const all = blocksOfLab(blockCluster(block), chapter);
     const before = all.slice(0, all.indexOf(block));
-    return before.slice(
-      Math.max(
-        0,
-        before.findLastIndex(({ client }) => client),
-      ),
-    );
+    const start = before.findLastIndex(({ client }) => client);
+    return before.slice(Math.max(0, start));
   }
 
   async #playgroundFor(chapter: Chapter, block: Block, args?: string[]): Promise<[StepPlayground, LiveRun]> {
@@ -102,7 +100,7 @@ export class BlockRun {
     [this.#hasStepChanged, this.#isOpening] = [false, true];
     try {
       const listings =
-        block.client && clientListings(await loadJava(), chapter, [block, ...blocksOn(lab, chapter)], args);
+        block.client && clientListings(await loadJava(), chapter, [block, ...blocksOfLab(lab, chapter)], args);
       if (listings) scenarios.set(lab, await lab.loadScenario(listings, this.#knobs));
       const last = scenarios.get(lab);
       const playground = last && (listings || last.isConnected) ? last : await lab.loadPlayground();
@@ -111,8 +109,10 @@ export class BlockRun {
       await this.#render();
       const run = await playground.whenOpen();
       if (isOwn && this.#hasStepChanged) return await this.#playgroundFor(chapter, block, args);
-      if (listings) run.pause();
-      if (listings) await run.seek(0);
+      if (listings) {
+        run.pause();
+        await run.seek(0);
+      }
       return [playground, run];
     } finally {
       this.#isOpening = false;
@@ -154,6 +154,11 @@ export class BlockRun {
     if (lab) void reveal(lab, "instant");
   }
 
+  /** For a listing that is stepped on after another block has run. */
+  async reclaimStage(): Promise<void> {
+    if (!(this.#covered ?? this).stage) await this.#reshow?.();
+  }
+
   #removeStage(): Promise<void> {
     (this.#covered ?? this).stage = undefined;
     this.#covered = undefined;
@@ -161,7 +166,7 @@ export class BlockRun {
   }
 
   close(): Promise<void> {
-    this.copy = this.shared = this.#knobs = undefined;
+    this.copy = this.shared = this.#reshow = this.#knobs = undefined;
     this.wasInOrder = true;
     return this.#removeStage();
   }

@@ -66,7 +66,7 @@ export class JavaControls extends BlockControls implements Watcher {
   }
 
   isRunning(): boolean {
-    if (this.command.as) return this.#watched?.run?.controls.programsEnded === false;
+    if (this.command.as && this.#watched?.run?.controls.programsEnded === false) return true;
     return isAlive(this.#programs?.process(this.#name));
   }
 
@@ -153,6 +153,8 @@ export class JavaControls extends BlockControls implements Watcher {
   protected override below(): TemplateResult {
     const [language, { check, files }, programs] = [languageOf(this), this, this.#programs];
     const [text, process] = [javaMessages[language], programs?.process(this.#name)];
+    // The advice for a waiting consumer is to send records, which its lab does.
+    const awaitsLab = this.command.as && process?.waitingConsumers.length && process.earlierOutput.length === 0;
     const actions = {
       button: this.button,
       compile: () => this.#compile(),
@@ -172,7 +174,7 @@ export class JavaControls extends BlockControls implements Watcher {
     ${files ? completeFiles(files, language) : nothing}
     ${
       programs && process && (errors.length === 0 || isAlive(process))
-        ? html`${javaOutput(process, programs.isPlaying, language)}
+        ? html`${javaOutput(awaitsLab ? { ...process, idle: [] } : process, programs.isPlaying, language)}
             ${this.command.as ? html`<step-scenario-result .playground=${this.#watched} .client=${this.#name} .isEdited=${this.isEdited} .isCurrent=${process.files[0]?.text === this.code} .language=${language}></step-scenario-result>` : nothing}
             <p class="interpreter">${text.interpreter} ${this.isOnCopy ? this.text.onCopy : nothing}</p>`
         : nothing

@@ -17,6 +17,8 @@ import { runCommands, runCommandStyles } from "../views/checks/run-commands.js";
 
 /** A scenario mostly waits, for a session to expire or a broker to start. After this long, time runs faster. */
 const QUIET_US = 1_500_000;
+/** Longer than any timeout that it would wait for by default. */
+const QUIET_US_MAX = 310_000_000;
 const QUIET_SPEED = 20;
 
 @customElement("step-scenario-result")
@@ -60,7 +62,8 @@ export class ScenarioResult extends LitElement {
     const [process, { us }, { programsEnded }] = [java?.process(this.client), run.state.position, run.controls];
     const key = [process?.state.kind, process?.sent, process?.output.length].join();
     if (key !== this.#progress.key) this.#progress = { key, us };
-    run.speed = !programsEnded && us - this.#progress.us > QUIET_US ? QUIET_SPEED : 1;
+    const quietUs = us - this.#progress.us;
+    run.speed = !programsEnded && quietUs > QUIET_US && quietUs < QUIET_US_MAX ? QUIET_SPEED : 1;
     if (!programsEnded) this.#checks.delete(run);
     else if (!this.#checks.has(run)) this.#checks.set(run, run.session.checks());
   }
@@ -85,7 +88,9 @@ export class ScenarioResult extends LitElement {
     const text = checksMessages[language];
     const verdict = holds ? `✓ ${text.holds}` : `✗ ${text.expected}: ${factValue(expected, fact, language)}`;
     return html`<p class=${holds === false ? "fails" : ""}>
-      ${fact.text[language]}: <b>${factValue(value, fact, language)}</b> ${holds === undefined ? nothing : verdict}
+      ${fact.text[language]}:
+      <b>${factValue(value, fact, language)}</b>
+      ${holds !== undefined ? verdict : fact.holds === false ? proseMessages[language].beforeEdit(factValue(expected, fact, language)) : nothing}
     </p>`;
   }
 }

@@ -4,6 +4,7 @@ import { css, html, nothing, type TemplateResult } from "lit";
 import { state } from "lit/decorators.js";
 
 import { customElement } from "../custom-element.js";
+import { ENDLESS_CONSUMER } from "../kafka-command.js";
 import { icon } from "../lab/icons.js";
 import { languageOf } from "../messages/language.js";
 import type { BlockOutput, BlockRun } from "../playground/blocks.js";
@@ -39,7 +40,8 @@ export class ShellControls extends BlockControls {
   }
 
   protected override get hasFailed(): boolean {
-    return this.output?.hasFailed ?? false;
+    const hasRecords = this.output?.lines.some(({ kind, text }) => kind === "stdout" && text !== "^C");
+    return this.output?.hasFailed || (hasRecords === false && ENDLESS_CONSUMER.test(this.code ?? ""));
   }
 
   override disconnectedCallback(): void {

@@ -59,17 +59,16 @@ impl Experiment {
         if !can_be_drawn_as(code.kind, client.kind) {
             return Err(message!("file-java-kind", kind = client.kind.name(), found = code.kind.name()));
         }
-        // So they reach a client that is not made from the supplied `props`, and the listing's own values still win.
-        let (overridden, added) = config
-            .into_iter()
-            .filter(|(key, _)| !java.fixed.contains_key(key))
-            .partition::<Vec<_>, _>(|(key, _)| code.own_keys.contains(key));
-        java.fixed.extend(added);
+        // Only fixed keys reach a program without the supplied `props`. As in a fragment, its own values win.
+        if !code.customs.takes_config {
+            java.fixed.extend(config.into_iter().filter(|(key, _)| !code.own_keys.contains(key)));
+            for own in self.clients.iter_mut().filter(|it| it.name == *name || Some(&it.name) == java.producer.as_ref())
+            {
+                own.config.retain(|key, _| java.fixed.contains_key(key));
+            }
+        }
         if code.kind.is_consumer() && !java.is_endless {
             java.stop_at.get_or_insert(Duration(java.start_at.0.saturating_add(CONSUMER_RUN.0)));
-        }
-        for own in self.clients.iter_mut().filter(|it| it.name == *name || Some(&it.name) == java.producer.as_ref()) {
-            own.config.retain(|key, _| overridden.iter().all(|(other, _)| other != key));
         }
         let mut kept = Vec::from_iter(self.results_of(name).iter().filter(|it| it.1 == QueryKind::Records).cloned());
         kept.extend(kept.is_empty().then(|| (HANDLED.to_owned(), QueryKind::Records)));

@@ -9,7 +9,7 @@ use std::sync::{Arc, OnceLock};
 use super::Config;
 use super::customary::{Analysis, Customs, Runtime, client_kind, plain_context};
 use super::demos::{Demo, demos};
-use super::settings::{ListedSetting, listed_settings, set_key};
+use super::settings::{ListedSetting, listed_settings};
 use crate::experiment::ClientKind;
 use crate::java::{Bytecode, CompileError, Completion, Library, Source, offer_repair};
 use crate::message::{Message, message};
@@ -43,7 +43,7 @@ pub(crate) struct Compilation {
     /// It reads the arguments of `main`.
     pub takes_arguments: bool,
     pub settings: Vec<ListedSetting>,
-    /// Those that it puts into any map of settings.
+    /// The constants that it puts into any map, and so the keys of its own settings.
     pub own_keys: Vec<String>,
     /// Empty if it can run.
     pub demos: Vec<Demo>,
@@ -77,6 +77,9 @@ impl Compilation {
             customs.clients.contains(kind)
                 || usage.references.iter().any(|it| it.is_constructor() && client_kind(&it.owner) == Some(*kind))
         };
+        let setters =
+            usage.references.iter().filter(|it| it.calls("put putIfAbsent setProperty of entry singletonMap"));
+        let constants = setters.flat_map(|it| &it.arguments);
         Ok(Arc::new(Compilation {
             can_run: analysis.can_run(),
             kind: KINDS.into_iter().find(creates).unwrap_or(ClientKind::Admin),
@@ -84,7 +87,7 @@ impl Compilation {
             has_tests: analysis.tests.is_some(),
             takes_arguments: analysis.can_run() && (usage.reads_arguments || customs.names.contains(&"args")),
             settings,
-            own_keys: usage.references.iter().filter_map(set_key).map(String::from).collect(),
+            own_keys: constants.flatten().cloned().collect(),
             demos: if analysis.can_run() { Vec::new() } else { demos(outline, usage) },
             customs,
             input: Arc::clone(input),

@@ -26,6 +26,8 @@ pub(crate) struct Activity {
     pub(super) may_print_times: bool,
     /// The first thread besides `main` that an exception has ended, and the exception's class.
     pub(super) lost_thread: Option<(String, String)>,
+    /// The first exception that a future has kept from its task.
+    pub task_failure: Option<String>,
     has_polled: bool,
     has_received: bool,
     /// Sorted by call.

@@ -75,7 +75,11 @@ impl Effects<'_, '_> {
             }
             "beginTransaction" => self.cx.database().begin().ok()?,
             "endTransaction" => return self.end_transaction(arguments.take()?).map(Data::Bool),
-            "taskFailed" => Operation::TaskFailed(arguments.take()?).note(self.line, self.cx),
+            "taskFailed" => {
+                let exception: String = arguments.take()?;
+                self.activity.task_failure.get_or_insert_with(|| exception.clone());
+                Operation::TaskFailed(exception).note(self.line, self.cx);
+            }
             "uncaught" => {
                 let (thread, class): (String, String) = (arguments.take()?, arguments.take()?);
                 if thread != "main" {

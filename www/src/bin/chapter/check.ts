@@ -3,9 +3,10 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 
-import { type Chapter, readChapter } from "../../chapter/blocks.js";
+import { readChapter } from "../../chapter/blocks.js";
 import { type Result, runBlocks } from "../../chapter/runner.js";
 import type { Language } from "../../messages/language.js";
+import { proseMessages } from "../../messages/prose.js";
 import { UsageError } from "../command.js";
 import { isChapter } from "../experiment-file.js";
 import { printable } from "../output.js";
@@ -33,7 +34,7 @@ export interface BlockReport {
   notes: string[];
   output: string[];
   sent?: number;
-  expected?: { line: number; output: string[] };
+  expected?: { line: number; output: string[]; differs: boolean };
 }
 
 function chaptersAt(path: string): string[] {
@@ -47,7 +48,9 @@ function chaptersAt(path: string): string[] {
   return names.sort().flatMap((name) => chaptersAt(join(path, name)));
 }
 
-function reportOf(file: string, { block, printed, sent, problems, notes, compileError }: Result): BlockReport {
+function reportOf(file: string, result: Result, otherOutput: string): BlockReport {
+  const { block, printed, sent, notes, compileError, hasOtherOutput } = result;
+  const problems = [...result.problems, ...(hasOtherOutput ? [otherOutput] : [])];
   const { expected, language = "" } = block;
   return {
     file,
@@ -58,18 +61,27 @@ function reportOf(file: string, { block, printed, sent, problems, notes, compile
     notes,
     output: printed.map(({ text }) => text),
     ...(language === "java" && { sent: sent ?? 0 }),
-    ...(expected && { expected: { line: lineOf(expected), output: expected.text.trimEnd().split("\n") } }),
+    ...(expected && {
+      expected: {
+        line: lineOf(expected),
+        output: expected.text.trimEnd().split("\n"),
+        differs: hasOtherOutput === true,
+      },
+    }),
   };
 }
 
-async function checkChapter(file: MarkdownFile, chapter: Chapter, language: Language): Promise<BlockReport[]> {
-  const clusters = new Clusters(file, chapter, language);
+async function checkChapter(file: MarkdownFile, clusters: Clusters): Promise<BlockReport[]> {
+  const { chapter, language } = clusters;
   const results = await runBlocks(clusters, chapter.blocks).finally(() => clusters.close());
   const skipped = chapter.skipped.map(({ fence, reason }): BlockReport => ({
     ...{ file: file.path, line: lineOf(fence), language: fence.language ?? "", status: "skipped" },
     ...{ reasons: [chapterMessages[language].skipped[reason]], notes: [], output: [] },
   }));
-  return [...results.map((result) => reportOf(file.path, result)), ...skipped].sort((a, b) => a.line - b.line);
+  return [
+    ...results.map((result) => reportOf(file.path, result, proseMessages[language].otherOutput)),
+    ...skipped,
+  ].sort((a, b) => a.line - b.line);
 }
 
 function describe({ file, line, status, reasons, notes, output, expected }: BlockReport, language: Language): string {
@@ -80,8 +92,7 @@ function describe({ file, line, status, reasons, notes, output, expected }: Bloc
     ...(lines.length > LINES_SHOWN ? [`  ${say.omitted(lines.length - LINES_SHOWN)}`] : []),
   ];
   const details = [...reasons, ...notes];
-  if (status === "failed" && expected)
-    details.push(...quoted(say.expected(`${file}:${expected.line}`), expected.output));
+  if (expected?.differs) details.push(...quoted(say.expected(`${file}:${expected.line}`), expected.output));
   if (status === "failed" && (expected || output.length > 0)) details.push(...quoted(say.printed, output));
   const text = [`${file}:${line}`, say.status[status], details.join("\n")].filter(Boolean).join(": ");
   return printable(text.replaceAll("\n", "\n    "));
@@ -95,18 +106,21 @@ export async function checkChapters(paths: string[], { marked, json, language }:
     const file = new MarkdownFile(path, language);
     const chapter = readChapter(file.parts, marked ? "off" : "");
     for (const { fence, reason } of chapter.unused) file.report(lineOf(fence), say.unused[reason]);
-    return { file, chapter };
+    const clusters = new Clusters(file, chapter, language);
+    if (file.mistakes.length === 0) clusters.checkLabs();
+    return { file, clusters };
   });
   const mistakes = chapters.flatMap(({ file }) => file.mistakes);
   if (mistakes.length > 0) throw new UsageError(printable(mistakes.join("\n")));
   const blocks: BlockReport[] = [];
-  for (const { file, chapter } of chapters)
-    for (const block of await checkChapter(file, chapter, language)) {
+  for (const { file, clusters } of chapters)
+    for (const block of await checkChapter(file, clusters)) {
       blocks.push(block);
       if (!json) console.log(describe(block, language));
     }
   const count = (wanted: BlockReport["status"]): number => blocks.filter(({ status }) => status === wanted).length;
   const [passed, failed, skipped] = [count("passed"), count("failed"), count("skipped")];
+  if (failed > 0 && !json) console.log(say.ifMeant);
   const compared = blocks.filter(({ status, expected }) => status === "passed" && expected).length;
   console.log(
     json

@@ -2,11 +2,12 @@
 
 import * as engine from "../../../pkg/steplog.js";
 import type { Block, Chapter, Tag } from "../../chapter/blocks.js";
-import { EMPTY_CLUSTER, defaultLab, labsNamed } from "../../chapter/labs.js";
+import { EMPTY_CLUSTER, blocksOn, defaultLab, labsNamed } from "../../chapter/labs.js";
 import { clientListings } from "../../chapter/listings.js";
 import type { Host } from "../../chapter/runner.js";
 import { dedent } from "../../code-block.js";
 import { loadEngine } from "../../engine/node.js";
+import { messageOf } from "../../error-message.js";
 import { DEFAULT_PLAYGROUND, parseKnobs, parseSeed, parseStep } from "../../lab/attributes.js";
 import { labMessages } from "../../messages/lab.js";
 import type { Language } from "../../messages/language.js";
@@ -49,17 +50,15 @@ export class Clusters implements Host {
     if (block.client && !lab) throw new Error(proseMessages[this.language].clientNeedsLab(block.client));
     const known = block.client ? undefined : this.#current.get(lab ?? block.section);
     if (known) return known;
-    const [attribute, text] = [(name: string): string => lab?.getAttribute(name) ?? "", labMessages[this.language]];
-    const compiled = lab ? this.#compile(lab, block) : loadExperiment(EMPTY_CLUSTER).compiled;
-    const session = new engine.Session(
-      compiled,
-      parseSeed(attribute("seed"), text),
-      parseKnobs(attribute("knobs"), text),
-    );
+    const session = this.#session(lab, [block]);
     const run = new LiveRun(session, UNWATCHED);
     this.#opened.push(run);
     if (lab && lab.mode !== "playground" && !block.client) {
-      await goToStart(run, { stopsAtEvent: eventAt(session, parseStep(attribute("step"), text)) }, false);
+      await goToStart(
+        run,
+        { stopsAtEvent: eventAt(session, parseStep(lab.getAttribute("step") ?? "", labMessages[this.language])) },
+        false,
+      );
       return run;
     }
     session.runUntil(0);
@@ -68,19 +67,40 @@ export class Clusters implements Host {
     return run;
   }
 
-  #compile(lab: MarkdownTag, block: Block): Uint8Array {
+  /** Reports those of the chapter's labs that cannot open. One with a listing is tried when that runs. */
+  checkLabs(): void {
+    const { labs } = this.#file;
+    const isPlayed = (lab: MarkdownTag): boolean => this.#listingsOf(lab).length > 0;
+    for (const lab of labs.filter((lab) => !isPlayed(lab) && (!lab.src || this.#file.fileOf(lab))))
+      try {
+        this.#session(lab, []).free();
+      } catch (error) {
+        this.#file.report(lab.line, messageOf(error, this.language));
+      }
+  }
+
+  #listingsOf(lab: MarkdownTag): Block[] {
+    return blocksOn(lab, this.chapter, (block) => this.labOf(block)).filter(({ client }) => client);
+  }
+
+  /** The listing among `own` comes before the lab's others. */
+  #session(lab: MarkdownTag | undefined, own: Block[]): engine.Session {
+    const [attribute, text] = [(name: string): string => lab?.getAttribute(name) ?? "", labMessages[this.language]];
+    const compiled = lab ? this.#compile(lab, own) : loadExperiment(EMPTY_CLUSTER).compiled;
+    return new engine.Session(compiled, parseSeed(attribute("seed"), text), parseKnobs(attribute("knobs"), text));
+  }
+
+  #compile(lab: MarkdownTag, own: Block[]): Uint8Array {
     const { chapter, language } = this;
-    const others =
-      lab.experiment && !block.client
-        ? []
-        : chapter.blocks.filter((other) => other.client && this.labOf(other) === lab);
-    const listings = clientListings(engine, chapter, [block, ...others]);
+    const others = lab.experiment && !own[0]?.client ? [] : this.#listingsOf(lab);
+    const listings = clientListings(engine, chapter, [...own, ...others]);
     const path = this.#file.fileOf(lab);
     if (path) return compileFile(path, language, listings).compiled;
     if (lab.src) throw new Error(chapterMessages[language].notLocal(lab.src));
     const inline = lab.element.childNodes.find(({ nodeName }) => nodeName === "script" || nodeName === "pre");
     if (inline && !lab.experiment)
       return compileFile(`<step-lab id="${lab.id}">`, language, listings, dedent(textContent(inline))).compiled;
+    if (!lab.experiment && lab.mode !== "playground") throw new Error(labMessages[language].errors.source);
     return loadExperiment(lab.experiment || DEFAULT_PLAYGROUND, language, listings).compiled;
   }
 

@@ -1,7 +1,9 @@
 // Reads a Markdown file as the HTML that a site generator would make of it, with the line of each element.
 
-import { dirname, join } from "node:path";
+import { existsSync } from "node:fs";
+import { dirname, join, posix, relative, resolve } from "node:path";
 import { unescape } from "node:querystring";
+import { distance } from "fastest-levenshtein";
 import { Marked, type MarkedToken, type Token } from "marked";
 import { type DefaultTreeAdapterTypes as Html, parseFragment } from "parse5";
 
@@ -19,6 +21,13 @@ import { chapterMessages } from "./messages.js";
 const FRONT_MATTER = /^(---|\+\+\+)\n[\w-]+ ?[:=][^]*?\n\1\n/;
 const AROUND_CODE = ["data-step-setup", "data-step-output", "data-step-fails"];
 const ATTRIBUTES = [...AROUND_CODE, ALL_BLOCKS, NEW_CLUSTER];
+const COMMAND_ATTRIBUTES = ["for", "as", "id", "class", "style", "lang", "title", "hidden"];
+const ELEMENTS = ["step-command", "step-lab", "step-link", "step-fact", "step-index"];
+/** Below a site's root. */
+const STATIC_FOLDERS = ["public", "static", ""];
+
+const isMistyped = (name: string, known: string[]): boolean =>
+  !known.includes(name) && (/^(data-)?step-/.test(name) || known.some((other) => distance(name, other) <= 2));
 
 export class MarkdownTag implements Lab {
   readonly element: Html.Element;
@@ -88,9 +97,18 @@ export class MarkdownFile {
     return this.tags.filter(({ localName }) => localName === "step-lab");
   }
 
-  /** The file that an element's `src` names. Undefined for a URL, or a path from a site's root. */
+  /** The file that an element's `src` names, beside the chapter or among its site's static files. Undefined for a URL. */
   fileOf({ src }: MarkdownTag): string | undefined {
-    return /^($|\/|\w+:)/.test(src) ? undefined : join(dirname(this.path), unescape(src.replace(/[?#].*/, "")));
+    if (/^($|\/\/|\w+:)/.test(src)) return undefined;
+    const path = unescape(src.replace(/[?#].*/, ""));
+    const beside = join(dirname(this.path), path);
+    for (let root = resolve(dirname(this.path)); !existsSync(beside) && root !== dirname(root); root = dirname(root)) {
+      const found = STATIC_FOLDERS.map((folder) =>
+        join(root, folder, /^(\.\.)?\//.test(path) ? posix.join("/", path) : relative(root, beside)),
+      ).find(existsSync);
+      if (found) return found;
+    }
+    return beside;
   }
 
   report(line: number, mistake: string): void {
@@ -109,7 +127,7 @@ export class MarkdownFile {
         const fence = lines.findIndex((text) => /^\s*(```|~~~)/.test(text));
         if (fence >= 0) this.report(line + fence, chapterMessages[this.#language].unrenderedFence);
         const numbered = (text: string, index: number): string =>
-          text.replace(/<(step-\w+|pre|div|img)(?=[\s>]|$)/g, `$& data-line="${line + index}"`);
+          text.replace(/<(\w+-\w+|pre|div|img)(?=[\s>]|$)/g, `$& data-line="${line + index}"`);
         token.text = lines.map(numbered).join("\n");
       } else
         this.#number("items" in token ? token.items : "tokens" in token ? (token.tokens ?? []) : [], line, highlight);
@@ -137,8 +155,12 @@ export class MarkdownFile {
 
   #checkMarkup({ element, localName, line }: MarkdownTag, hasCode: boolean): void {
     const [say, names] = [chapterMessages[this.#language], element.attrs.map(({ name }) => name)];
-    for (const name of names.filter((name) => /^(data-)?step-/.test(name) && !ATTRIBUTES.includes(name)))
-      this.report(line, say.unknownAttribute(name, didYouMean(name, ATTRIBUTES, commandMessages[this.#language])));
+    const hint = (name: string, known: string[]): string => didYouMean(name, known, commandMessages[this.#language]);
+    const isForeign = (name: string): boolean =>
+      localName === "step-command" && /^\w+$/.test(name) && !COMMAND_ATTRIBUTES.includes(name);
+    if (isMistyped(localName, ELEMENTS)) this.report(line, say.unknownElement(localName, hint(localName, ELEMENTS)));
+    for (const name of names.filter((name) => isMistyped(name, ATTRIBUTES) || isForeign(name)))
+      this.report(line, say.unknownAttribute(name, hint(name, [...ATTRIBUTES, ...COMMAND_ATTRIBUTES])));
     const wrapper = localName === "step-command" ? "<step-command>" : names.find((name) => AROUND_CODE.includes(name));
     if ((wrapper || localName === "step-lab") && !element.sourceCodeLocation?.endTag)
       this.report(line, say.unclosed(localName));

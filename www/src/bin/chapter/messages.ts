@@ -8,7 +8,7 @@ const en = {
   unknownAttribute: (name: string, hint: string) => `unknown attribute ${name}${hint}`,
   noCode: (markup: string) => `${markup} has no code block inside it`,
   unclosed: (tag: string) => `<${tag}> is not closed: add </${tag}> on a line of its own, after a blank line`,
-  notLocal: (src: string) => `src="${src}" must be a path relative to the chapter`,
+  notLocal: (src: string) => `src="${src}" is a URL: name a file of your site`,
   unused: {
     setup: "no block that can run follows this set-up",
     output: "this output does not follow a block that runs, so nothing is compared with it",
@@ -32,6 +32,8 @@ const en = {
   noListing: (chapter: string, experiment: string) =>
     `${chapter} has no <step-command as="CLIENT"> for a lab with ${experiment}`,
   severalListings: (place: string, client: string) => `${place}: not run, since ${client} has an earlier listing`,
+  unknownElement: (name: string, hint: string) => `unknown element <${name}>${hint}`,
+  ifMeant: "If a block is meant to fail, put <div data-step-fails> around it.",
 };
 
 const zh: typeof en = {
@@ -42,7 +44,7 @@ const zh: typeof en = {
   unknownAttribute: (name, hint) => `未知的属性 ${name}${hint}`,
   noCode: (markup) => `${markup} 里面没有代码块`,
   unclosed: (tag) => `<${tag}> 没有闭合：请空一行，再单独写一行 </${tag}>`,
-  notLocal: (src) => `src="${src}" 必须是相对于章节文件的路径`,
+  notLocal: (src) => `src="${src}" 是 URL：请改用站点内的文件`,
   unused: {
     setup: "这段准备命令后面没有可以运行的代码块",
     output: "这个输出块前面不是会运行的代码块，因此无从比较",
@@ -64,6 +66,8 @@ const zh: typeof en = {
   experimentFirst: (chapter) => `请把实验文件写在 ${chapter} 之前。要运行全部代码块，请用 \`steplog check ${chapter}\``,
   noListing: (chapter, experiment) => `${chapter} 中没有属于 ${experiment} 的 <step-command as="CLIENT">`,
   severalListings: (place, client) => `${place}：没有运行，因为前面已有 ${client} 的代码清单`,
+  unknownElement: (name, hint) => `未知的元素 <${name}>${hint}`,
+  ifMeant: "如果某个代码块本应失败，请用 <div data-step-fails> 包住它。",
 };
 
 export const chapterMessages = { en, zh };

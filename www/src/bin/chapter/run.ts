@@ -24,7 +24,7 @@ export async function withJavaFiles(
   const [path = "", experiment = ""] = [args[index], args[index - 1]];
   if (/^(-|run$|$)/.test(experiment)) throw new UsageError(say.experimentFirst(path));
   const file = new MarkdownFile(path, language);
-  const chapter = readChapter(file.parts);
+  const chapter = readChapter(file.parts, "");
   const clusters = new Clusters(file, chapter, language);
   const isForExperiment = (block: Block): boolean => {
     const lab = block.client ? clusters.labOf(block) : undefined;

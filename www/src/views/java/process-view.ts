@@ -114,11 +114,15 @@ export class StepJava extends LitElement {
         flex: 2 1 440px;
         max-height: 264px;
       }
-      :host([in-text]) li:not([aria-current]) code {
-        white-space: pre;
-      }
-      :host([in-text]) li:not([aria-current]) wbr {
-        display: none;
+      /* Only the current line wraps, which must not move the buttons. */
+      :host([in-text]) .listing:has(li:nth-child(9)) {
+        height: 264px;
+        li:not([aria-current]) code {
+          white-space: pre;
+        }
+        li:not([aria-current]) wbr {
+          display: none;
+        }
       }
       :host([in-text]) .state {
         flex: 1 1 180px;
