@@ -64,7 +64,8 @@ for (const listing of listings)
     const index = listings.filter(({ page }) => page === listing.page).indexOf(listing);
     const ofPage = blocks.filter(({ file, language }) => language === "java" && file.endsWith(`${listing.page}.md`));
     const { status, notes, output, sent } = ofPage[index] ?? assert.fail();
-    assert.deepEqual([status, notes.filter((note) => !note.startsWith("It failed, as marked"))], ["passed", []]);
+    const ownNotes = listing.lab === "process-first" ? ["None of the lab's facts applies to these knob values."] : [];
+    assert.deepEqual([status, notes.filter((note) => !note.startsWith("It failed, as marked"))], ["passed", ownNotes]);
     const [printed, expected] = [output.join("\n"), RESULTS[listing.lab ?? ""]];
     if (expected instanceof RegExp) assert.match(printed, expected);
     else assert.deepEqual([sent, printed], [expected, ""]);

@@ -76,13 +76,13 @@ for (const viewport of [
 ])
   test(`at ${viewport.width} px the cluster that a chapter's Run changes is in view`, async ({ page }) => {
     await page.setViewportSize(viewport);
-    const blocks = page.locator("step-command");
+    const [blocks, brokers] = [page.locator("step-command"), page.locator("step-stage .brokers")];
     const run = async (block: Locator, change: string): Promise<void> => {
       await button(block, "Run").evaluate((run) => run.scrollIntoView({ block: "end" }));
       await button(block, "Run").click();
-      await expect(block.locator(".brokers")).toContainText(change);
+      await expect(brokers).toContainText(change);
       await expect(button(block, "Run")).toBeInViewport();
-      await expect(block.locator(".brokers")).toBeInViewport({ ratio: 0.99 });
+      await expect(brokers).toBeInViewport({ ratio: 0.99 });
       await expect(block.locator(".screen")).toBeInViewport();
     };
     await page.goto("/book/en/first-steps.html");

@@ -73,8 +73,8 @@ test("on a phone, the headers and pages fit, and the contents lead to a section"
     }
   }
   await button(page, "Contents").click();
-  await link(page.locator("#contents"), "Faults").click();
-  await expect(page.locator("#faults")).toBeInViewport();
+  await link(page.locator("#contents"), "Facts").click();
+  await expect(page.locator("#facts")).toBeInViewport();
 });
 
 for (const [path, colorScheme, width] of [

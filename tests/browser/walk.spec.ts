@@ -58,10 +58,15 @@ class Walk extends Random {
 }
 
 /** Only a button that replaces the text may have put it behind `restore`. */
-async function expectTyped({ marker }: Walk, editor: Locator, restore: Locator): Promise<void> {
+async function expectTyped(
+  { marker }: Walk,
+  editor: Locator,
+  restore: Locator,
+  settle?: () => Promise<void>,
+): Promise<void> {
   const typed = editor.filter({ hasText: marker });
   await expect(typed.or(restore).first()).toBeVisible();
-  for (let clicks = 0; clicks < 10 && !(await typed.isVisible()); clicks++) await restore.click();
+  for (let clicks = 0; clicks < 10 && !(await typed.isVisible()); clicks++) await restore.click().then(settle);
   await expect(typed).toBeVisible();
 }
 
@@ -169,14 +174,15 @@ for (let seed = 1; seed <= WALKS; seed++) {
     const walk = new Walk(page, seed);
     host.files.set("/other.html", "<!doctype html><title>Other</title>");
     await host.open(`<main data-step-commands><pre><code class="language-java">producer.flush();</code></pre></main>`);
-    const [controls, editor] = [page.locator("step-command"), page.locator("main > pre code")];
+    const controls = page.locator("step-command");
+    const editor = page.locator("main > pre code, .cm-content").filter({ visible: true });
     const settle = () => expect(controls.locator(".buttons .primary")).toHaveAttribute("aria-disabled", "false");
     const look = async () => {
       await expect(async () => {
         await walk.clickAny(button(controls, "Stop stepping"));
         expect(await editor.isVisible()).toBe(true);
       }).toPass({ timeout: 60_000 });
-      await expectTyped(walk, editor, controls.getByRole("button", { name: /^Restore/ }));
+      await expectTyped(walk, editor, controls.getByRole("button", { name: /^Restore/ }), settle);
     };
     const type = async () => {
       await look();

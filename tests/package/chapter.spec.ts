@@ -73,7 +73,7 @@ const CHAPTERS: [chapter: string, failure?: RegExp][] = [
   [inLab(WHOLE_CLASS).replace("src=", 'knobs="batch=2" src='), /fault 1 of the lab never began/],
   [inLab(COMMITS_LAST), /is 8, but must be 3/],
   [inLab(SEND), /creates no consumer/],
-  [inLab(COMMITS_FIRST).replace('for="crash"', 'for="other"'), /no <step-lab>/],
+  [inLab(COMMITS_FIRST).replace(/<step-lab.*/, ""), /no <step-lab>/],
 ];
 
 test("check passes the right chapters of a folder, and says why each other one fails", async () => {

@@ -191,7 +191,7 @@ test("invalid settings and an earlier `props` that does not apply are named", ()
 
 test("a failed send and an uncommitted transaction are named, whatever the program prints", () => {
   const notice = (text: string): string =>
-    runListing(checkLast(`${text} System.out.println("sent");`).sources).notices[0]?.en ?? "";
+    runListing(checkLast(`${text} System.out.println("sent");`).sources).problems[0]?.en ?? "";
   assert.match(notice(`props.put("max.request.size", 10); ${FEED}`), /Failed to send 1 record.*RecordTooLarge/);
   assert.match(notice(`producer.beginTransaction(); ${FEED}`), /commitTransaction/);
   assert.equal(notice(`producer.beginTransaction(); ${FEED} producer.commitTransaction();`), "");

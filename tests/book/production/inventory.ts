@@ -120,7 +120,7 @@ export const LISTINGS: Inventory = {
     tables: ["jobs"],
     complete: (code) => `${code} db.put("jobs", "done", "");`,
     faults: [...OF_REQUESTS, ...OF_SENDS, "retriable-error"],
-    requirements: doneOrFailed(allIn({ values: ["tea", "done"] }, { topic: "orders", table: "jobs" })),
+    requirements: doneOrFailed(allIn({ values: ["a", "done"] }, { topic: "orders", table: "jobs" })),
   }),
   interceptor: IGNORES_RESULT,
   "first-poll": atLeastOnce("orders", {

@@ -31,7 +31,7 @@ export abstract class BlockControls extends LitElement {
   @state() protected failure = "";
   /** Of a listing's last compilation. */
   @state() protected check: JavaCheck | undefined;
-  /** While it waits for the engine or the cluster. */
+  /** While it waits for the engine, the cluster or the editor. */
   @state() private starting = false;
   @state() private isEditorLoaded = false;
   #edit: BlockEdit | undefined;
@@ -298,8 +298,11 @@ export abstract class BlockControls extends LitElement {
     await this.start();
   };
 
+  /** Meanwhile the page shows the author's text, so the edit must not run. */
   async #loadEditor(): Promise<void> {
-    await loadChunk(import("./block-editor.js"));
+    if (this.isEditorLoaded) return;
+    this.starting = true;
+    await loadChunk(import("./block-editor.js")).finally(() => (this.starting = false));
     this.isEditorLoaded = true;
   }
 
