@@ -78,6 +78,16 @@ test("an exercise follows a listed lesson, and exists", () => {
   assert.throws(read('small = "absent"'), /there is no exercise `absent`/);
 });
 
+test("a recap covers the route, and its challenge exists", () => {
+  const read = (challenge: string) => () =>
+    readCurriculum(
+      `route = ["small"]\nrecap = { challenge = "${challenge}", summaries = {} }${group('"small"', "a")}`,
+      entries(small),
+    );
+  assert.throws(read("absent"), /there is no challenge `absent`/);
+  assert.throws(read("large"), /must have the route's lessons, in order: small/);
+});
+
 test("the narration has each sentence once, for every knob value, without placeholders or markup", () => {
   const source = `
     [[step]]

@@ -56,7 +56,8 @@ test("on a phone, a lesson ends with its cure and then with what the page offers
     await lab.next.click();
   }
   await expect(lab.comparison).toContainText("lost 3 → 0");
-  await expect(link).toBeInViewport({ ratio: 1 });
+  await link.dispatchEvent("click", { detail: 2 });
+  await expect(link, "a burst of clicks stops here").toBeInViewport({ ratio: 1 });
   await expect(link).not.toHaveCSS("background-color", "rgba(0, 0, 0, 0)");
 });
 

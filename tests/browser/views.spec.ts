@@ -15,11 +15,12 @@ test("replicas show their state, the high watermark and the records that differ"
   await expect(broker(lab, 2).locator(".slot.missing")).toHaveCount(3);
   await lab.press("End");
   await expect(lab.element.locator(".broker header")).toContainText(["crashed", "leader", "in sync"]);
-  await expect(lab.element.locator(".summary")).toContainText("ISR [2, 3]");
   await expect(broker(lab, 1).locator(".cell.lost")).toHaveText(["d", "e", "f"]);
   await expect(broker(lab, 2).locator(".cell")).toHaveText(["a", "b", "c", "g"]);
   await lab.open("acks-1-loss", 'step="last"');
   await expect(lab.element.locator(".summary")).toContainText("leader epoch 1");
+  await lab.open("min-insync-replicas", 'step="2"');
+  await expect(lab.element.locator(".summary")).toContainText("ISR [1, 2]");
 });
 
 test("a log shows transaction markers, the aborted record and the last stable offset", async ({ lab }) => {

@@ -95,7 +95,7 @@ for (let seed = 1; seed <= WALKS; seed++) {
     const anything = () => walk.clickAny(lab.element.locator(":is(.transport, .tabs, .question) button"));
     const cure = async () => {
       await lab.press("End");
-      await expect(lab.next).toHaveText("Restart");
+      await expect(lab.button("Restart")).toBeVisible();
       const { knobs } = await lab.status();
       await walk.clickAny(lab.element.locator(".onward, .knob [aria-checked=false]"));
       await expect.poll(async () => (await lab.status()).knobs).not.toEqual(knobs);
@@ -103,7 +103,7 @@ for (let seed = 1; seed <= WALKS; seed++) {
     const next = async () => {
       const expected = await lab.element.evaluate(({ shadowRoot: root }) => {
         const step = root?.querySelectorAll(".stepper .reached").length ?? 0;
-        const main = root?.querySelector<HTMLElement>(".transport .next.primary");
+        const main = root?.querySelector<HTMLElement>(".transport .next.primary:not(.onward)");
         // While a step plays, Next shows its result.
         const advances = main && !root?.querySelector(".narration .pending");
         main?.click();

@@ -31,13 +31,14 @@ const picture = z.strictObject({
 
 const file = z.strictObject({
   route: z.array(z.string()).default([]),
+  recap: z.strictObject({ challenge: z.string(), summaries: z.record(z.string(), bilingual) }).optional(),
   challenges: z.record(z.string(), z.string()).default({}),
   exercises: z.record(z.string(), z.string()).default({}),
   group: z.array(z.strictObject({ title: bilingual, question: bilingual, picture, lessons: z.array(z.string()) })),
 });
 
 export function readCurriculum(text: string, experiments: Entry[]): Curriculum {
-  const { route, challenges, exercises, group: groups } = parseToml(text, file);
+  const { route, recap, challenges, exercises, group: groups } = parseToml(text, file);
   const known = experiments.map(({ name }) => name);
   const listed = new Set<string>();
   for (const { title, lessons } of groups)
@@ -56,5 +57,9 @@ export function readCurriculum(text: string, experiments: Entry[]): Curriculum {
   for (const [kind, byLesson] of Object.entries({ challenge: challenges, exercise: exercises }))
     for (const name of Object.values(byLesson))
       if (!known.includes(name)) throw new Error(`there is no ${kind} \`${name}\`${didYouMean(name, known)}`);
-  return { route, groups, challenges, exercises };
+  if (recap && !known.includes(recap.challenge))
+    throw new Error(`there is no challenge \`${recap.challenge}\`${didYouMean(recap.challenge, known)}`);
+  if (recap && Object.keys(recap.summaries).join() !== route.join())
+    throw new Error(`[recap.summaries] must have the route's lessons, in order: ${route.join(", ")}`);
+  return { route, recap, groups, challenges, exercises };
 }

@@ -5,22 +5,34 @@ import type { ReactiveController, ReactiveElement } from "lit";
 export class FocusKeeper implements ReactiveController {
   readonly #host: ReactiveElement;
   readonly #fallback: string;
-  #hadFocus = false;
+  readonly #alternatives: string | undefined;
+  #previous: Element | undefined;
 
-  /** `fallback` selects what then gets the focus. */
-  constructor(host: ReactiveElement, fallback: string) {
+  /** `fallback` selects what then gets the focus. `alternatives` selects controls that replace each other, and pass it on. */
+  constructor(host: ReactiveElement, fallback: string, alternatives?: string) {
     this.#host = host;
     this.#fallback = fallback;
+    this.#alternatives = alternatives;
     host.addController(this);
   }
 
+  get #focused(): Element | undefined {
+    const child = this.#host.querySelector(":focus");
+    return this.#host.shadowRoot?.activeElement ?? (child?.assignedSlot ? child : undefined);
+  }
+
   hostUpdate(): void {
-    this.#hadFocus = Boolean(this.#host.shadowRoot?.activeElement);
+    this.#previous = this.#focused;
   }
 
   hostUpdated(): void {
-    const root = this.#host.shadowRoot;
-    if (this.#hadFocus && !root?.activeElement)
-      root?.querySelector<HTMLElement>(this.#fallback)?.focus({ preventScroll: true });
+    if (!this.#previous) return;
+    if (this.#alternatives && this.#previous.matches(this.#alternatives)) this.#restore(this.#alternatives);
+    this.#restore(this.#fallback);
+  }
+
+  #restore(selector: string): void {
+    for (const root of [this.#host.shadowRoot, this.#host])
+      if (!this.#focused) root?.querySelector<HTMLElement>(selector)?.focus({ preventScroll: true });
   }
 }

@@ -6,6 +6,7 @@ import { escape } from "../../src/escape-html.js";
 import { catalogMessages } from "../../src/messages/catalog.js";
 import type { Language } from "../../src/messages/language.js";
 import type { BookSection } from "../../src/site/book-files.js";
+import { learningOrder } from "../../src/site/curriculum.js";
 import { experimentUrl } from "../../src/site/location.js";
 import { type Experiments, findExperiment } from "../experiments.js";
 import { linkToManual } from "../manual/urls.js";
@@ -90,7 +91,7 @@ function onPaper(name: string, { experiments, language }: Sources): string {
 
 /** A link to the landing page, for a lesson or a lesson's full-size run. */
 function lessonLink(experiment: string, site: string, { experiments, language }: Sources): string {
-  const lessons = experiments.groups.flatMap(({ lessons }) => lessons).map((name) => findExperiment(experiments, name));
+  const lessons = learningOrder(experiments).map((name) => findExperiment(experiments, name));
   const lesson =
     lessons.find(({ name }) => name === experiment) ?? lessons.find(({ fullSize }) => fullSize === experiment);
   if (!lesson) return "";

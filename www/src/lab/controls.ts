@@ -83,16 +83,9 @@ export function transport(player: Player, language: Language, next: unknown): Te
     step === undefined
       ? position.us > 0 || Boolean(player.run.session?.latestMarks().length)
       : step > 0 || (!isAtStart && player.hasLeadIn);
-  const forward = actionOf(player.nextStep, lesson, language)?.label ?? (isAtStart ? text.start : text.next);
   return html`<div class="transport ${step === undefined ? "" : "steps"}">
     <button aria-disabled=${!hasEarlier} @click=${raises({ do: "move", direction: -1 })}>${text.back}</button>
-    <button
-      class="next ${isAtEnd ? "" : "primary"}"
-      @click=${isAtEnd ? onFirstClick({ do: "first" }) : raises({ do: "move", direction: 1 })}
-    >
-      ${isAtEnd ? text.restart : forward}
-    </button>
-    ${isAtEnd && step !== undefined ? (tryKnob(player.run.state, language) ?? next) : nothing}
+    ${mainButton(player, language, next)}
     <button
       class="square"
       aria-label=${playback.playing ? text.pause : text.play}
@@ -101,23 +94,47 @@ export function transport(player: Player, language: Language, next: unknown): Te
       ${icon(playback.playing ? "pause" : "play")}
     </button>
     ${step === undefined ? scrubber(player, text) : stepper(isAtStart ? -1 : step, lesson.stepCount, text)}
+    ${isAtEnd && step !== undefined ? html`<button @click=${onFirstClick({ do: "first" })}>${text.restart}</button>` : nothing}
     <time>${elapsed(player.earlierShot?.us ?? position.us)}</time>
   </div>`;
 }
 
-function tryKnob(state: RunState, language: Language): TemplateResult | undefined {
+/** A lesson ends with its suggested knob, and then with `next`. */
+function mainButton(
+  { run: { state }, isAtStart, isAtEnd, nextStep }: Player,
+  language: Language,
+  next: unknown,
+): unknown {
+  const text = labMessages[language];
+  const button = (classes: string, label: string, click: (event: MouseEvent) => void): TemplateResult =>
+    html`<button class="next ${classes}" title=${isAtEnd ? label : nothing} @click=${click}>${label}</button>`;
+  if (!isAtEnd) {
+    const label = actionOf(nextStep, state.lesson, language)?.label ?? (isAtStart ? text.start : text.next);
+    return button("primary", label, raises({ do: "move", direction: 1 }));
+  }
+  if (state.step === undefined) return button("", text.restart, onFirstClick({ do: "first" }));
   const { knob, value = "" } = suggestion(state) ?? {};
-  if (!knob) return undefined;
-  const label = labMessages[language].tryKnob(choiceText(knob, value, language));
+  if (!knob) return next;
   const action = { kind: "knob", name: knob.name, value } as const;
-  return html`<button
-    class="primary onward"
-    title=${label}
-    @click=${onFirstClick({ do: "apply", action, stepsThrough: true })}
-  >
-    ${label}
-  </button>`;
+  const label = text.tryKnob(choiceText(knob, value, language));
+  return button("primary onward", label, onFirstClick({ do: "apply", action, stepsThrough: true }));
 }
+
+export function nextSlot(language: Language): TemplateResult {
+  return html`<slot name="next" @click=${ignoreRepeatedClicks}>
+    <button class="next" aria-disabled="true">${labMessages[language].lessonEnd}</button>
+  </slot>`;
+}
+
+/** As `onFirstClick`, for an element of the host page. */
+const ignoreRepeatedClicks = {
+  capture: true,
+  handleEvent(event: MouseEvent): void {
+    if (event.detail <= 1) return;
+    event.preventDefault();
+    event.stopPropagation();
+  },
+};
 
 /** These buttons take the place of Next, so a burst of clicks must stop at the end. */
 function onFirstClick(detail: Command): (event: MouseEvent) => void {

@@ -380,7 +380,8 @@ export const frameStyles = css`
     padding: 8px 14px 2px;
     background: var(--_panel);
   }
-  .transport > button {
+  .transport > button,
+  slot > .next {
     height: 32px;
     padding-inline: 12px;
     white-space: nowrap;
@@ -389,21 +390,23 @@ export const frameStyles = css`
     min-width: 76px;
   }
   /* The steps stay in place while its words change. */
-  .steps > .next.primary {
+  .steps .next {
     min-width: 172px;
   }
   .transport > .onward {
-    min-width: 0;
     overflow: hidden;
     text-overflow: ellipsis;
   }
   /* Any rule of the host page would otherwise win. */
   ::slotted([slot="next"]) {
+    box-sizing: border-box;
+    min-width: 172px;
+    height: 32px;
     padding: 0 12px !important;
     border-radius: 7px !important;
     background: var(--_accent) !important;
     color: var(--_on-accent) !important;
-    font-weight: 600;
+    font-weight: 600 !important;
     line-height: 32px;
     text-decoration: none !important;
     text-align: center;
@@ -676,14 +679,14 @@ export const frameStyles = css`
     .transport > button {
       padding-inline: 8px;
     }
-    .transport > .next {
+    .transport:not(.steps) > .next {
       min-width: 64px;
     }
     .transport.steps {
       flex-wrap: wrap;
       padding-top: 3px;
     }
-    .steps > .primary,
+    .steps .next,
     ::slotted([slot="next"]) {
       flex: 1 1 0;
     }
@@ -693,7 +696,7 @@ export const frameStyles = css`
       line-height: 15px;
       white-space: normal;
     }
-    .onward ~ .square {
+    :is(.onward, slot) ~ .square {
       display: none;
     }
     .stepper {

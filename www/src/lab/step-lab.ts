@@ -17,6 +17,7 @@ import type { StepPlayground } from "../playground/playground.js";
 import type { Opening } from "../playground/scenario.js";
 import { prefersReducedMotion } from "../views/cluster/motion.js";
 import { COMMAND, type Command, type Details } from "./commands.js";
+import { nextSlot } from "./controls.js";
 import type { DetailsView } from "./details.js";
 import type { LabStatus, StepLabElement } from "./element.js";
 import { EngineStatus } from "./engine-status.js";
@@ -85,7 +86,7 @@ export class StepLab extends LitElement implements StepLabElement {
 
   constructor() {
     super();
-    new FocusKeeper(this, ".lab");
+    new FocusKeeper(this, ".lab", ".next, [slot=next]");
     this.addEventListener(COMMAND, (event) => {
       event.stopPropagation();
       this.#act((event as CustomEvent<Command>).detail);
@@ -442,7 +443,7 @@ export class StepLab extends LitElement implements StepLabElement {
       split,
       engineStatus,
       notice: this.#notice(player.run),
-      next: html`<slot name="next"></slot>`,
+      next: nextSlot(language),
       hasRecordOpen: details?.details.show === "record",
       popover: this.#popover.render(text, (view) => [view.details.show, view.render(this.sceneOf(player), language)]),
       ...(details?.details.show === "frame" && { frame: details.details.frame.id }),

@@ -6,6 +6,8 @@ import type { Picture } from "./topic-picture.js";
 export interface Curriculum {
   /** The lessons to take first. */
   route: string[];
+  /** What ends the route. The summaries are by lesson. */
+  recap?: { challenge: string; summaries: Partial<Record<string, Text>> } | undefined;
   groups: Group[];
   /** By lesson: the challenge that follows it. */
   challenges: Partial<Record<string, string>>;
@@ -23,6 +25,10 @@ export interface Group {
 
 export function learningOrder({ route, groups }: Curriculum): string[] {
   return [...new Set([...route, ...groups.flatMap(({ lessons }) => lessons)])];
+}
+
+export function recapAfter({ route, recap }: Curriculum, lesson: string | undefined): Curriculum["recap"] {
+  return lesson === route.at(-1) ? recap : undefined;
 }
 
 /** The exercises among `experiments`, in the curriculum's order. Those that follow no lesson are last. */

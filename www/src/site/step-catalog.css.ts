@@ -57,6 +57,7 @@ export const catalogStyles = css`
   }
 
   .route {
+    scroll-margin-top: 72px;
     margin-top: 20px;
     padding: 14px 12px 10px;
     border: 1px solid var(--_accent);
@@ -68,6 +69,15 @@ export const catalogStyles = css`
   }
   .route .lessons {
     columns: 2 280px;
+  }
+  .recap .challenge {
+    display: inline-block;
+    margin: 12px 8px 4px;
+    padding: 8px 16px;
+    border-radius: 10px;
+    background: var(--_accent);
+    color: var(--_on-accent);
+    font-weight: 550;
   }
   .route li {
     break-inside: avoid;

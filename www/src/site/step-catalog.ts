@@ -9,7 +9,7 @@ import { catalogMessages } from "../messages/catalog.js";
 import { shared } from "../theme.js";
 import { CatalogSearch } from "./catalog-search.js";
 import { lessonsOf, type Entry, type ListedLesson } from "./catalog.js";
-import { exercisesOf } from "./curriculum.js";
+import { exercisesOf, recapAfter } from "./curriculum.js";
 import { features } from "./features.js";
 import { checkMark, lessonLinks, listStyles, routeHeader, type Listing } from "./lesson-link.js";
 import { experimentUrl, isChallenge } from "./location.js";
@@ -62,7 +62,22 @@ export class StepCatalog extends LitElement {
 function route(lessons: ListedLesson[], listing: Listing): TemplateResult | typeof nothing {
   const own = lessons.slice(0, listing.catalog.route.length);
   if (own.length === 0) return nothing;
-  return html`<section class="route">${routeHeader(listing)} ${lessonLinks(own, listing)}</section>`;
+  return (
+    recap(own, listing) ?? html`<section class="route">${routeHeader(listing)} ${lessonLinks(own, listing)}</section>`
+  );
+}
+
+function recap(lessons: ListedLesson[], listing: Listing): TemplateResult | undefined {
+  const { catalog, language, opened } = listing;
+  const ending = recapAfter(catalog, opened);
+  const challenge = catalog.experiments.find(({ name }) => name === ending?.challenge);
+  if (!ending || !challenge) return undefined;
+  const summaries = lessons.map((lesson) => ({ ...lesson, title: ending.summaries[lesson.name] ?? lesson.title }));
+  return html`<section class="route recap">
+    <header><h3>${catalogMessages[language].recap}</h3></header>
+    ${lessonLinks(summaries, { ...listing, opened: undefined, finished: [] })}
+    <a class="challenge" href=${experimentUrl(challenge.name, language)}>${challenge.title[language]}</a>
+  </section>`;
 }
 
 function topics(lessons: ListedLesson[], listing: Listing): TemplateResult {

@@ -16,6 +16,7 @@ import { languageOf, type Language } from "../messages/language.js";
 import { siteMessages } from "../messages/site.js";
 import { shared, tokens } from "../theme.js";
 import { lessonsOf, loadCatalog, type Catalog } from "./catalog.js";
+import { recapAfter } from "./curriculum.js";
 import type { Listing } from "./lesson-link.js";
 import { experimentUrl, isPlayground, requestedExperiment } from "./location.js";
 import type { StepCatalog } from "./step-catalog.js";
@@ -103,7 +104,7 @@ export class StepIndex extends LitElement {
       ${
         isWide
           ? html`<step-lab mode="playground" experiment=${name} lang=${language}></step-lab>`
-          : lab(name, language, false, listing && onward(name, listing))
+          : lab(name, language, false, listing && onward(name, listing, this.#showRecap))
       }
       ${
         listing
@@ -120,14 +121,19 @@ export class StepIndex extends LitElement {
     this.renderRoot.querySelector<StepCatalog>("step-catalog")?.reveal();
   };
 
+  readonly #showRecap = (): void => {
+    this.renderRoot.querySelector<StepCatalog>("step-catalog")?.reveal(".recap");
+  };
+
   readonly #showExercises = (): void => {
     this.renderRoot.querySelector<StepCatalog>("step-catalog")?.reveal(".exercises");
   };
 }
 
-/** The route goes on with its next lesson. Any other lesson leads to its challenge or exercise first. */
-function onward(name: string, { catalog, language }: Listing): TemplateResult {
+/** The route goes on with its next lesson or its recap. Any other lesson leads to its challenge or exercise first. */
+function onward(name: string, { catalog, language }: Listing, showRecap: () => void): TemplateResult {
   const [text, lessons] = [siteMessages[language], lessonsOf(catalog)];
+  if (recapAfter(catalog, name)) return html`<button slot="next" @click=${showRecap}>${text.recap}</button>`;
   const next = lessons[lessons.find((lesson) => lesson.name === name)?.number ?? -1]?.name;
   const tasks = [
     [catalog.challenges[name], text.challenge],
