@@ -125,7 +125,7 @@ test("the layout check finds each kind of fault", async ({ lab }) => {
   for (const [part, property, value, fault] of [
     ["section.lab", "height", "700px", "the lab is 700 px tall"],
     ["section.lab", "height", "350px", "px too tall"],
-    ["section.lab", "height", "350px", "marked records are out of view"],
+    ["section.lab", "height", "290px", "marked records are out of view"],
     ["time", "translate", "100px", "sticks out sideways"],
     [".ruler", "translate", "0 20px", '"0" overlaps "a"'],
     ["step-sequence .frame text >> nth=-1", "font-size", "90px", "overlaps"],
