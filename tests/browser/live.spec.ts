@@ -345,3 +345,19 @@ test("a wrong token and a refused fault are explained, in Chinese on a phone", a
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(PHONE.width);
   ignore(errors, /status of 40[01]/);
 });
+
+test("the end of a report does not keep the caption of an earlier event", async ({ page, live }, info) => {
+  const [caption, file] = [page.locator(".activity"), info.outputPath("report.html")];
+  await page.goto(live.url);
+  await button(page, "Fail a request…").click();
+  await button(page, "Inject").click();
+  await expect(page.locator(".fault")).toContainText("0 hits");
+  await button(page, "Save report…").click();
+  await live.send("shop", "tea");
+  const [download] = await Promise.all([page.waitForEvent("download"), page.locator(".popover .primary").click()]);
+  await download.saveAs(file);
+  await page.goto(pathToFileURL(file).href);
+  await expect(caption).toContainText("the response is lost");
+  await button(page, "Go to the end").click();
+  await expect(caption).toContainText("Drag the slider to rewind");
+});

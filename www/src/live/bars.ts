@@ -74,11 +74,7 @@ export function clockBar(run: RecordedRun, language: Language): TemplateResult {
           >
             ${text.backToNow}
           </button>`
-        : html`<button
-            class="skip"
-            aria-disabled=${run.state.position.us >= endUs}
-            @click=${raises({ do: "seek", us: endUs })}
-          >
+        : html`<button class="skip" aria-disabled=${run.isAtEnd} @click=${raises({ do: "seek", us: endUs })}>
             ${text.toEnd}
           </button>`
     }

@@ -50,9 +50,15 @@ export class RecordedRun extends LiveRun {
     return this.canAct && this.status !== "past";
   }
 
-  /** A caption has no time, so an older one would be taken for the present. */
+  /** A caption has no time, so an older one would be taken for the present. At the end it would never expire. */
   get recentMarks(): MarkView[] {
-    return this.marks.filter(({ us }) => us >= this.state.position.us - CAPTION_US);
+    const fromUs = this.state.position.us - (this.isAtEnd ? 0 : CAPTION_US);
+    return this.marks.filter(({ us }) => us >= fromUs);
+  }
+
+  /** Of a recording that no longer grows. */
+  get isAtEnd(): boolean {
+    return !this.canAct && this.state.position.us >= this.recording.endUs;
   }
 
   /** The session replays from the start to reach an instant whose events it has discarded. */
