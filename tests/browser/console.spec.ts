@@ -16,6 +16,7 @@ async function type(lab: Lab, line: string): Promise<void> {
 
 test("a removed flag is explained in the page's language, and corrected with a click", async ({ lab, page }) => {
   await lab.open("playground", `${PLAYGROUND} lang="zh"`);
+  await lab.tab("终端").click();
   await type(lab, "[root@node1 kafka]# bin/kafka-topics.sh --zookeeper node1:2181 --create --topic <b>");
   await expect(output(lab)).toContainText(/zookeeper is not a recognized option\s*Kafka 4 已不再使用 ZooKeeper/);
   await expect(output(lab).locator(".hint")).toHaveText("<b> 是占位符，要换成实际的值");
@@ -26,6 +27,7 @@ test("a removed flag is explained in the page's language, and corrected with a c
 
 test("vi saves any text, and the file survives a reload", async ({ lab, page }) => {
   await lab.open("playground", PLAYGROUND);
+  await lab.tab("Console").click();
   await type(lab, "vi 'my notes.txt'");
   await expect(lab.element.getByLabel("my notes.txt")).toBeFocused();
   await page.keyboard.insertText("$HOME \\\nEOF\n--two");
@@ -53,6 +55,7 @@ test("a command behind a running tool can run in a new terminal", async ({ lab }
 test("on a laptop, the tables of topics and groups fit beside the picture", async ({ page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await page.goto("/?experiment=playground&lang=en");
+  await page.getByRole("tab", { name: "Console" }).click();
   const [screen, field] = [page.locator("step-console .screen"), page.locator("step-console .entry textarea")];
   const run = (line: string): Promise<void> => field.fill(line).then(() => field.press("Enter"));
   await run(`kafka-console-consumer.sh ${BOOTSTRAP} --topic orders --group order-processing-service --from-beginning`);
@@ -66,6 +69,7 @@ test("on a laptop, the tables of topics and groups fit beside the picture", asyn
 
 test("replicas move to a new broker, and the picture shows the move", async ({ lab }) => {
   await lab.open("playground", PLAYGROUND);
+  await lab.tab("Console").click();
   await lab.button("+ Broker").click();
   await lab.button("Actions for Broker 4").click();
   const pictures = lab.element.evaluate(async (lab) => {
@@ -116,6 +120,7 @@ test("a transcript's output is skipped, and its continued commands run", async (
 
 test("records that are pasted into a running producer lose its prompt", async ({ lab }) => {
   await lab.open("playground", PLAYGROUND);
+  await lab.tab("Console").click();
   await type(lab, `kafka-console-producer.sh ${BOOTSTRAP} --topic orders`);
   await expect(lab.element.locator("step-console .entry span")).toHaveText(">");
   await type(lab, ">red\n\n> blue\n>>quoted\n>");

@@ -24,6 +24,7 @@ test("a link sets its state each time, whatever the reader has done since", asyn
   await expectState();
   expect((await lab.status()).link).not.toContain("linger.ms");
   await lab.button("Playground").click();
+  await lab.tab("Console").click();
   await expect(lab.element.locator("step-console")).toBeVisible();
   await expectState();
 });

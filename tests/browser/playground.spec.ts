@@ -175,6 +175,7 @@ for (const width of [1280, COLUMN.width])
     await page.setViewportSize({ width, height: 650 });
     await lab.open("playground", PLAYGROUND);
     await lab.element.evaluate((element) => element.style.setProperty("--step-height", "580px"));
+    await lab.tab("Console").click();
     await type(lab, "kafka-topics.sh --bootstrap-server localhost:9092 --describe");
     await expect(output(lab)).toContainText("LastKnownElr");
     for (const part of [lab.element.locator(".activity"), lab.button("Pause"), lab.element.getByRole("slider")])
@@ -186,8 +187,8 @@ test("it fits a phone, works by keyboard and passes axe", async ({ lab, page }) 
   await page.setViewportSize(PHONE);
   await page.emulateMedia({ reducedMotion: "reduce", colorScheme: "dark" });
   await lab.open("playground", `${PLAYGROUND} theme="dark"`);
-  const top = async (part: Locator): Promise<number> => (await part.boundingBox())?.y ?? NaN;
-  expect(await top(lab.button("Play"))).toBeLessThan(await top(lab.tab("Console")));
+  for (const part of [lab.element.locator("#picture"), lab.button("Play"), lab.tab("Console")])
+    await expect(part).toBeInViewport({ ratio: 1 });
   await lab.button("Actions for Broker 2").press("Enter");
   await expect(lab.popover).toBeVisible();
   expect(await axeViolations(page, "step-lab")).toEqual([]);

@@ -99,6 +99,7 @@ export async function expectThreeRecords(lab: Locator): Promise<void> {
 /** The output is that of Apache Kafka's kafka-topics.sh. */
 export async function expectPlaygroundRuns(lab: Locator): Promise<void> {
   await lab.scrollIntoViewIfNeeded();
+  await lab.getByRole("tab", { name: /^(Console|终端)$/ }).click();
   const entry = lab.locator("step-console textarea");
   await entry.fill("kafka-topics.sh --create --topic embedded --bootstrap-server localhost:9092");
   await entry.press("Enter");

@@ -25,6 +25,7 @@ export const liveStyles = css`
   /* All eight tabs fit on a laptop. */
   .pane .tabs:has(> :nth-child(8)) button {
     padding-inline: 4px;
+    font-size: 12px;
   }
   .toolbar .fail {
     border-color: var(--_accent);

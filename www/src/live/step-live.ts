@@ -109,7 +109,8 @@ class StepLive extends Viewer<RecordedRun> {
       case "inject":
         this.drawer.closeGap();
         await run.act({ inject: command.fault });
-        [this.panel, this.#hasChosenPanel] = ["faults", true];
+        this.#hasChosenPanel = true;
+        this.showPanel("faults");
         return this.dialog.close();
       case "cancel-fault":
         this.drawer.closeGap();
@@ -177,8 +178,7 @@ class StepLive extends Viewer<RecordedRun> {
       this.dialog.close();
       return run.follow();
     }
-    const hasEnded = !run.canAct && run.state.position.us >= run.recording.endUs;
-    if (command.do === "play-or-pause" && hasEnded) await run.seek(0);
+    if (command.do === "play-or-pause" && run.isAtEnd) await run.seek(0);
     return super.moveInTime(command, run);
   }
 

@@ -129,4 +129,24 @@ export const challengeStyles = css`
     font-size: 13px;
     white-space: nowrap;
   }
+  @container frame (max-width: 938px) {
+    .challenge {
+      padding: 2px 10px;
+      font-size: 12.5px;
+      line-height: 16px;
+    }
+    .challenge-buttons {
+      font-size: 12px;
+    }
+    /* Half a line shows that a long task scrolls. */
+    :host([exercise]) .task {
+      max-height: 8.7lh;
+      overflow: auto;
+      scrollbar-width: thin;
+      font-weight: 400;
+    }
+    .challenge small {
+      color: var(--_soft);
+    }
+  }
 `;

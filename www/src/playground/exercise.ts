@@ -99,7 +99,7 @@ export class Exercise {
     const hasNext = this.#hints > 0 && this.#hints < hints.length;
     const hint = hints[this.#hints - 1];
     return html`<div class="challenge">
-      <p class="task">${withInlineCode(task[language])} <small>${checkedWith[language]}</small></p>
+      <p class="task" tabindex="0">${withInlineCode(task[language])} <small>${checkedWith[language]}</small></p>
       <span class="challenge-buttons">
         ${
           hints.length > 0

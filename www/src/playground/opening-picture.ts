@@ -20,6 +20,7 @@ import { loadShares } from "../views/cluster/load-shares.js";
 import { toolbar } from "./bars.js";
 import { opensMenu } from "./commands.js";
 import { clientControls } from "./menus.js";
+import { needsConsole } from "./panels.js";
 import type { Opening } from "./scenario.js";
 import { openingFile, type StoredOpening } from "./still.js";
 import { Viewer } from "./viewer.js";
@@ -64,7 +65,13 @@ export class OpeningPicture extends LitElement {
       }
       /* The clock's place. */
       .transport {
-        height: 47px;
+        box-sizing: content-box;
+        height: 32px;
+      }
+      @container lab (max-width: 560px) {
+        .transport {
+          height: 56px;
+        }
       }
     `,
   ];
@@ -89,13 +96,16 @@ export class OpeningPicture extends LitElement {
       },
     });
     const body = html`${toolbar({ controls, canAct: true }, "", language)}
-      <div class="stage">
+      <div class="stage ${needsConsole(lesson, controls) ? "split" : "folded"}">
         <div class="pane picture">
           <div class="view">${picture}</div>
-          ${counters({ counters: [], totals: shot.scene.totals, hasRealClients: false }, language)}
-          <p class="activity">${playgroundMessages[language].loading}</p>
+          <div class="readout">
+            ${counters({ counters: [], totals: shot.scene.totals, hasRealClients: false }, language)}
+            <p class="activity">${playgroundMessages[language].loading}</p>
+          </div>
         </div>
-        <div class="pane"></div>
+        <div role="separator"></div>
+        <div class="pane panel"></div>
       </div>
       <div class="transport clock"></div>`;
     return labFrame(html`<h2 id="title">${lesson.title[language]}</h2>`, body, language);

@@ -3,16 +3,16 @@
 import { html, nothing, type TemplateResult } from "lit";
 import { guard } from "lit/directives/guard.js";
 
-import { loadJava, type Scope } from "../engine/index.js";
+import { loadJava, type Controls, type JournalEntry, type LessonInfo, type Scope } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
 import { tabs } from "../lab/controls.js";
-import { icon } from "../lab/icons.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { chartsPanel } from "./charts.js";
 import { requests, type Panel } from "./commands.js";
 import type { LiveRun } from "./live-run.js";
+import type { PanelSize } from "./panel-size.js";
 
 const BUSY_REFRESH_MS = 1000;
 
@@ -32,9 +32,14 @@ export interface Panels {
   own: Partial<Record<Panel, () => TemplateResult>>;
 }
 
+/** Whether a run opens with its console unfolded: it suggests commands, has run some, or has no client to act on. */
+export function needsConsole({ commands }: LessonInfo, { clients }: Controls, journal: JournalEntry[] = []): boolean {
+  return commands.length > 0 || clients.length === 0 || journal.some(({ action }) => action.kind.startsWith("console"));
+}
+
 interface PaneState {
   panel: Panel;
-  enlarged: boolean;
+  size: PanelSize;
   /** Whether the sequence diagram hides background traffic. */
   fold: boolean;
   /** Whether the panel changes faster than anyone can read. It is then drawn less often. */
@@ -44,43 +49,35 @@ interface PaneState {
 }
 
 export function panelPane(
-  { panel, enlarged, fold, isBusy, scope }: PaneState,
+  { panel, size, fold, isBusy, scope }: PaneState,
   { labels, own }: Panels,
   run: LiveRun,
   language: Language,
 ): TemplateResult {
   const text = { views: labMessages[language].views, tabs: labels };
-  const { enlarge } = playgroundMessages[language];
   const instant = isBusy ? Math.floor(performance.now() / BUSY_REFRESH_MS) : run.state;
   const inputs = [run, run.playing, instant, panel, fold, JSON.stringify(scope), language];
   // The console stays in the page, so that its history and a half-typed line survive a look at another tab.
-  return html`<div class="pane">
-    <div class="pane-heading">
-      ${tabs(Object.keys(labels) as Panel[], panel, text, (chosen) => requests({ do: "panel", panel: chosen }))}
-      <button
-        class="expand"
-        aria-label=${enlarge}
-        title=${enlarge}
-        aria-pressed=${enlarged}
-        @click=${requests({ do: "enlarge" })}
-      >
-        ${icon(enlarged ? "collapse" : "expand")}
-      </button>
-    </div>
-    <div class="view" id="view" role="tabpanel" aria-label=${text.tabs[panel]}>
-      <step-console
-        ?hidden=${panel !== "console"}
-        .session=${run.session}
-        .position=${run.state.position}
-        .readOnly=${!run.canAct}
-        .actions=${run.actionCount}
-        .suggested=${run.state.lesson.commands}
-        .topic=${run.controls.topics[0]?.name ?? ""}
-        .language=${language}
-      ></step-console>
-      ${own[panel]?.() ?? guard(inputs, () => panelBody({ panel, fold, scope }, run, language))}
-    </div>
-  </div>`;
+  return html`${size.separator(language)}
+    <div class="pane panel">
+      <div class="pane-heading">
+        ${tabs(Object.keys(labels) as Panel[], panel, text, (chosen) => requests({ do: "panel", panel: chosen }))}
+        ${size.buttons(language)}
+      </div>
+      <div class="view" id="view" role="tabpanel" aria-label=${text.tabs[panel]}>
+        <step-console
+          ?hidden=${panel !== "console"}
+          .session=${run.session}
+          .position=${run.state.position}
+          .readOnly=${!run.canAct}
+          .actions=${run.actionCount}
+          .suggested=${run.state.lesson.commands}
+          .topic=${run.controls.topics[0]?.name ?? ""}
+          .language=${language}
+        ></step-console>
+        ${own[panel]?.() ?? (size.mode === "folded" ? nothing : guard(inputs, () => panelBody({ panel, fold, scope }, run, language)))}
+      </div>
+    </div>`;
 }
 
 function panelBody(

@@ -1,9 +1,10 @@
 import { css } from "lit";
 
 export const playgroundStyles = css`
-  .lab,
+  .lab:not(.full-screen),
   .waiting {
-    height: var(--step-height, 720px);
+    /* It fits below a host's header, unless the picture would get too low. */
+    height: var(--step-height, clamp(540px, 100svh - 64px, 720px));
   }
   .lab {
     container: frame / size;
@@ -55,57 +56,9 @@ export const playgroundStyles = css`
     text-overflow: ellipsis;
   }
 
-  .pane {
-    display: flex;
-    flex: 1;
-    flex-direction: column;
-    min-width: 0;
-    min-height: 0;
-  }
-  .pane.picture {
-    flex: 1.4;
-    border-right: 1px solid var(--_line);
-  }
-  :host([exercise]) .pane.picture {
-    flex: 1;
-  }
   /* The requirements are about its rows. */
   :host([exercise]) .card.database {
     order: -1;
-  }
-  .stage.enlarged .pane.picture {
-    display: none;
-  }
-  .pane-heading {
-    display: flex;
-    justify-content: space-between;
-    padding-inline: 6px 2px;
-    overflow-x: auto;
-    scrollbar-width: none;
-    border-bottom: 1px solid var(--_line);
-  }
-  .pane-heading .expand {
-    position: sticky;
-    right: -2px;
-    background: var(--_bg);
-  }
-  .pane .tabs {
-    flex: 0 0 auto;
-    order: 0;
-    height: 33px;
-    margin: 0 0 1px;
-  }
-  .pane .counters {
-    min-height: 30px;
-    padding-bottom: 0;
-  }
-  .activity {
-    height: 44px;
-    margin: 0;
-    padding: 0 14px;
-    overflow: hidden;
-    font-size: 13.5px;
-    line-height: 19px;
   }
   .notice {
     max-height: 90px;
@@ -136,12 +89,20 @@ export const playgroundStyles = css`
   .view .cluster {
     grid-template-rows: 0 0 auto;
   }
-  @container view (min-width: 561px) and (min-height: 420px) {
+  @container view (min-width: 561px) and (min-height: 480px) {
     .side {
       padding-top: 42px;
     }
   }
   @container view (max-width: 560px) {
+    :host([exercise]) .card.database {
+      flex-basis: 100%;
+    }
+    /* Several brokers would push it out of view. */
+    :host([exercise]) .side:has(> .database:only-child) {
+      position: sticky;
+      bottom: 0;
+    }
     .card .quick-send {
       flex: 1 1 200px;
       margin-block: 3px;
@@ -176,7 +137,7 @@ export const playgroundStyles = css`
     overflow-wrap: anywhere;
   }
   .quick-send input {
-    flex: 1 1 100px;
+    flex: 1 1 84px;
     width: 80px;
     min-height: 26px;
   }
@@ -400,106 +361,65 @@ export const playgroundStyles = css`
     grid-column: 2;
   }
 
-  @container lab (max-width: 940px) {
-    .lab:not(.full-screen),
-    .waiting {
-      height: var(--step-height, 960px);
-    }
-  }
   @container frame (max-height: 640px) {
     .heading {
-      min-height: 34px;
+      min-height: 32px;
+      padding-top: 0;
     }
     .toolbar,
     .lab > .clock {
-      padding-block: 4px;
+      padding-block: 3px;
     }
   }
-  @container frame (min-width: 661px) and (max-width: 938px) and (max-height: 759px) {
+  @container frame (max-width: 938px) {
     .toolbar button {
       padding-inline: 7px;
       font-size: 12px;
-    }
-    .pane-heading .expand {
-      padding-inline: 3px;
-    }
-    .pane .tabs button {
-      padding-inline: 3px;
-      font-size: 12px;
-    }
-  }
-  /* The panes are stacked only if there is height for both, or no width. The clock then stays with the picture. */
-  @container frame (max-width: 660px) or ((max-width: 938px) and (min-height: 760px)) {
-    .lab > .stage {
-      display: contents;
-    }
-    .pane:not(.picture) {
-      order: 1;
-      overflow: hidden;
-      border-radius: 0 0 11px 11px;
-    }
-    .lab > .clock {
-      position: sticky;
-      bottom: 0;
-      z-index: 1;
-      background: var(--_bg);
-      border-bottom: 1px solid var(--_line);
-      border-radius: 0;
-    }
-    /* A card that scrolls into view must clear the clock. */
-    .card {
-      scroll-margin-bottom: 140px;
-    }
-    .pane.picture {
-      flex: 1.9;
-      border-right: 0;
-    }
-    /* The code follows its task. */
-    :host([exercise]) .pane:not(.picture) {
-      flex: 1.3;
-      order: 0;
-      border-bottom: 1px solid var(--_line);
-      border-radius: 0;
-    }
-    /* Scrolling to a failing run then shows the picture too. */
-    :host([exercise]) step-java-panel {
-      scroll-margin-bottom: 320px;
-    }
-    :host([exercise]) :is(.pane.picture, .lab > .notice, .lab > .clock) {
-      order: 1;
     }
   }
   @container lab (max-width: 560px) {
-    .lab:not(.full-screen),
-    .waiting {
-      height: var(--step-height, 1160px);
+    h2 {
+      font-size: 13.5px;
     }
-    .pane.picture {
-      flex: 2.3;
+    /* One row that scrolls. An arrow at its edge says so. */
+    .toolbar {
+      padding-inline: 10px 0;
+      overflow-x: auto;
+      scrollbar-width: thin;
+    }
+    .toolbar:has(.others)::after {
+      content: "›" / "";
+      position: sticky;
+      right: 0;
+      padding-inline: 14px 6px;
+      background: linear-gradient(to right, transparent, var(--_panel) 50%);
+      font-size: 18px;
+      line-height: 24px;
+      pointer-events: none;
     }
     .toolbar,
-    .activity {
-      padding-inline: 10px;
-    }
-    .toolbar button {
-      padding-inline: 7px;
-      font-size: 12px;
-    }
     .toolbar .others {
-      margin-left: 0;
+      flex-wrap: nowrap;
+    }
+    .toolbar :is(button, select, .others) {
+      flex: none;
     }
     .clock {
       flex-wrap: wrap;
+      row-gap: 0;
     }
-    .clock time {
-      margin-left: auto;
+    .clock select {
+      margin-right: auto;
     }
     .slider {
-      flex-basis: 55%;
+      flex-basis: 70%;
+    }
+    .slider,
+    .clock time {
       order: 1;
     }
-    .skip {
-      order: 2;
+    .slider input {
+      height: 24px;
     }
   }
 `;

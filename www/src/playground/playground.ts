@@ -32,7 +32,7 @@ import { JavaPrograms } from "./java-programs.js";
 import { LiveRun } from "./live-run.js";
 import { openingNotice } from "./opening-notice.js";
 import { loadStoredOpening } from "./opening-picture.js";
-import { PANEL_MODULES, type Panels } from "./panels.js";
+import { PANEL_MODULES, needsConsole, type Panels } from "./panels.js";
 import { scenarioMenu } from "./scenario-menus.js";
 import { compressFile, decompressFile, downloadExperiment, openScenario } from "./scenario.js";
 import type { Base, Opening, Scenario } from "./scenario.js";
@@ -213,11 +213,17 @@ export class StepPlayground extends Viewer<LiveRun> {
     const checked = ({ failure }: Verdict): void =>
       this.#emit("step-verdict", { experiment: run.state.lesson.name, passed: failure === undefined });
     const java = new JavaPrograms(run, changed, view !== undefined || (this.opening.isLesson && !isNew));
-    const exercise = view && new Exercise(view, run, java, { changed, checked, showCode: () => (this.panel = "java") });
+    const exercise =
+      view && new Exercise(view, run, java, { changed, checked, showCode: () => this.showPanel("java") });
     this.open = { run, scenario, java, exercise };
     this.shownJava = this.#programToShow(run, isNew);
-    if (this.shownJava !== undefined) this.panel = "java";
-    else if (this.panel === "java") this.panel = "console";
+    // A challenge's banner already takes room from the picture.
+    const opensConsole = !run.session.challenge() && needsConsole(run.state.lesson, run.controls, run.journal);
+    if (this.shownJava !== undefined) this.showPanel("java");
+    else if (this.panel !== "editor") {
+      this.panel = "console";
+      this.panelSize.setFolded(!opensConsole);
+    }
     this.toggleAttribute("exercise", exercise !== undefined);
     [this.failure, this.shownTopic, this.drawer] = ["", "", new Drawer({ mayTileFollowers: true })];
     this.#blocks.end();
@@ -351,7 +357,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     this.drawer.closeGap();
     await run.openLink(actions);
     this.notice = run.unapplied.length > 0 ? labMessages[this.language].linkUnapplied(run.unapplied) : "";
-    this.panel = "history";
+    this.showPanel("history");
     run.play();
   }
 

@@ -30,10 +30,12 @@ import type { StepConsole } from "./console.js";
 import { actionText } from "./history.js";
 import type { LiveRun } from "./live-run.js";
 import { clientControls } from "./menus.js";
+import { PanelSize } from "./panel-size.js";
 import { PANEL_MODULES, panelPane, type Panels } from "./panels.js";
 import { playgroundStyles } from "./playground.css.js";
 import { popoverContent, type Content, type OwnContent } from "./popovers.js";
 import { RecordRate } from "./record-rate.js";
+import { stageStyles } from "./stage.css.js";
 
 /** What a subclass draws. */
 export interface Parts {
@@ -65,9 +67,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   @state() protected notice = "";
   @state() protected panel: Panel = "console";
   @state() protected shownTopic = "";
-  /** Whether the panel also takes the room of the picture. */
-  @state() private enlarged = false;
   @state() private fold = true;
+  protected readonly panelSize = new PanelSize(this);
   protected readonly dialog = new Popover<Content>(this);
   protected drawer = new Drawer({ mayTileFollowers: true });
   /** How many of the journal's errors the reader has seen. */
@@ -82,7 +83,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   /** In the last render. */
   #shown: ShownPart | undefined;
 
-  static override styles: CSSResultGroup = [shared, frameStyles, clusterStyles, playgroundStyles];
+  static override styles: CSSResultGroup = [shared, frameStyles, clusterStyles, playgroundStyles, stageStyles];
 
   protected abstract get run(): Run | undefined;
 
@@ -108,6 +109,11 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
 
   protected get console(): StepConsole | null {
     return this.renderRoot.querySelector("step-console");
+  }
+
+  protected showPanel(panel: Panel): void {
+    this.panel = panel;
+    this.panelSize.setFolded(false);
   }
 
   protected showProgress(fraction: number | undefined): void {
@@ -177,17 +183,11 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
         return this.dialog.close();
       case "panel":
         await PANEL_MODULES[command.panel]?.();
-        this.panel = command.panel;
-        // On a phone the toolbar's button is a screen above the panel.
-        return this.renderRoot.querySelector("#view")?.scrollIntoView({ block: "nearest" });
+        return this.showPanel(command.panel);
       case "reassign":
         if (!this.console?.runInFreeTerminal(command.commands))
           throw new Error(playgroundMessages[this.language].console.noTerminal);
-        this.panel = "console";
-        return;
-      case "enlarge":
-        this.enlarged = !this.enlarged;
-        return;
+        return this.showPanel("console");
       case "fold":
         this.fold = command.fold;
         return;
@@ -285,14 +285,14 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const { scene } = drawing;
     if (run.playing) this.#rate.sample(scene.totals);
     else this.#rate.reset();
-    const [{ panel, enlarged, fold }, isBusy] = [this, this.#rate.isHigh];
+    const [{ panel, panelSize: size, fold }, isBusy] = [this, this.#rate.isHigh];
     const parts = this.parts(run, scene, shown);
     // The totals cover the whole cluster, so a part of it has none.
     const { scope } = shown;
     const notice = messageOf(run.problem ?? this.notice, language);
     const body = html`
       ${parts.bars}
-      <div class="stage ${this.enlarged ? "enlarged" : ""}">
+      <div class="stage ${size.mode}">
         <div class="pane picture">
           ${parts.pictureHeading}
           <div id="picture" class="view ${run.canAct ? "" : "read-only"} ${isBusy ? "busy" : ""}">
@@ -313,12 +313,14 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
               })
             }
           </div>
-          ${scope ? nothing : counters({ counters: parts.counters ?? [], totals: scene.totals, hasRealClients: run.state.timeline.lanes.some(({ real }) => real) }, language)}
-          <p class="activity">
-            ${noQuorumSentence(scene, language) ?? reassignmentSentence(scene, language) ?? parts.activity}
-          </p>
+          <div class="readout">
+            ${scope ? nothing : counters({ counters: parts.counters ?? [], totals: scene.totals, hasRealClients: run.state.timeline.lanes.some(({ real }) => real) }, language)}
+            <p class="activity">
+              ${noQuorumSentence(scene, language) ?? reassignmentSentence(scene, language) ?? parts.activity}
+            </p>
+          </div>
         </div>
-        ${parts.panels && panelPane({ panel, enlarged, fold, isBusy, scope }, parts.panels, run, language)}
+        ${parts.panels && panelPane({ panel, size, fold, isBusy, scope }, parts.panels, run, language)}
       </div>
       ${
         notice
@@ -337,12 +339,13 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   protected override updated(): void {
     const { run } = this;
     if (!run) return;
-    // The cards change with every refresh, so the room is measured again only when the cluster's shape changes.
+    // The cards change with every refresh, so the room is measured again only for another cluster or panel size.
     const { nodes, clients, topics } = run.controls;
     const realClients = run.state.timeline.lanes.filter(({ real }) => real);
     const counts = [nodes, clients, realClients].map(({ length }) => length);
     const shown = JSON.stringify(this.#shown);
-    this.#room.measure([...counts, shown, ...topics.map((t) => t.partitions)].join(), this.drawer, shown);
+    const { mode, share } = this.panelSize;
+    this.#room.measure([...counts, shown, mode, share, ...topics.map((t) => t.partitions)].join(), this.drawer, shown);
     this.#motion.follow(this.renderRoot, this.#continuous && run.speed <= 1 && !this.#rate.isHigh);
   }
 }

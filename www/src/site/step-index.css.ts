@@ -55,7 +55,7 @@ export const indexStyles = css`
     color: var(--_on-accent);
   }
   .playground {
-    --step-height: initial;
+    --step-height: var(--playground-height);
     grid-template-columns: minmax(0, 1fr);
   }
   .playground .introduction {
@@ -66,7 +66,6 @@ export const indexStyles = css`
   @media screen and (min-width: 1010px) {
     /* The playground uses the window's width, beyond the page's column. */
     .playground step-lab {
-      --step-height: var(--playground-height, clamp(580px, 100vh - 96px, 900px));
       --width: max(100%, min(100vw - 48px, 1440px));
       width: var(--width);
       margin-left: calc((100% - var(--width)) / 2);

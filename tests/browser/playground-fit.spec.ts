@@ -1,0 +1,162 @@
+// The playground's frame: its panel folds and resizes, and its main button is in view with what that changes.
+// `EXPERIMENTS=outbox,playground` selects the exercises, challenges and scenarios, or `all`.
+import { readFileSync } from "node:fs";
+import type { Locator } from "@playwright/test";
+
+import type { Catalog } from "../../www/src/site/catalog.js";
+import { COLUMN, axeViolations, expect, test, type Lab } from "./lab.js";
+
+const PLAYGROUND = 'mode="playground"';
+const SCREENS = {
+  laptop: { width: 1366, height: 650 },
+  column: { width: COLUMN.width, height: 650 },
+  phone: { width: 390, height: 664 },
+};
+const WORDS = {
+  en: { check: "Check", cluster: "Cluster" },
+  zh: { check: "检查", cluster: "集群" },
+};
+const HOST_HEADER_PX = 64;
+const PICTURE_HEIGHT_MIN = 200;
+/** Edges lie on fractions of a pixel. */
+const WHOLE = { ratio: 0.99 };
+
+const index = new URL("../../www/public/experiments/index.json", import.meta.url);
+const { experiments } = JSON.parse(readFileSync(index, "utf8")) as Catalog;
+/** The default scenario, a challenge with a deadline, and an exercise with a long task and a database. */
+const SAMPLE = ["playground", "challenge-7-exactly-once", "outbox"];
+const selection = process.env["EXPERIMENTS"];
+const selected = experiments
+  .filter(({ name, isExercise }) => isExercise || /^(playground|challenge-)/.test(name))
+  .filter(({ name }) => selection === "all" || (selection?.split(",") ?? SAMPLE).includes(name));
+
+test.use({ viewport: SCREENS.laptop, contextOptions: { reducedMotion: "reduce" } });
+
+const boxOf = (part: Locator): Promise<DOMRect> =>
+  part.evaluate((of) => of.getBoundingClientRect().toJSON() as DOMRect);
+
+async function expectPlayWithPicture({ element }: Lab): Promise<void> {
+  for (const part of [".clock .toggle", "#picture", ".card.broker h3"])
+    await expect(element.locator(part).first()).toBeInViewport(WHOLE);
+  expect((await boxOf(element.locator("#picture"))).height).toBeGreaterThanOrEqual(PICTURE_HEIGHT_MIN);
+  // Not every picture has these: Send or Begin, a log, and a database.
+  for (const part of [":is(.quick-send, .transaction-commands) button", ".brokers .cell", ".card.database"])
+    for (const first of await element.locator(part).first().all()) await expect(first).toBeInViewport(WHOLE);
+}
+
+async function expectCheckWithVerdict(lab: Lab, check: Locator): Promise<void> {
+  // A click would scroll to the button.
+  await expect(check).toBeInViewport(WHOLE);
+  await check.click();
+  for (const part of [".verdict.failed b", ".cm-line", ".task"])
+    await expect(lab.element.locator(part).first()).toBeInViewport(WHOLE);
+  await expect(check).toBeInViewport(WHOLE);
+}
+
+for (const [row, { name, isExercise }] of selected.entries())
+  for (const [column, [screen, viewport]] of Object.entries(SCREENS).entries()) {
+    const pages = (["en", "zh"] as const).flatMap((lang) => ["site", "embedded"].map((where) => ({ lang, where })));
+    // In the sample, the pages take turns.
+    for (const { lang, where } of pages.filter((_, turn) => selection || turn === (row + column) % pages.length))
+      test(`${name} shows its main button with what it changes: ${screen}, ${lang}, ${where}`, async ({
+        lab,
+        page,
+      }) => {
+        await page.setViewportSize(viewport);
+        if (where === "site") await page.goto(`/?lang=${lang}&experiment=${name}`);
+        else await lab.open(name, `${PLAYGROUND} lang="${lang}"`);
+        const frame = lab.element.locator("step-playground section.lab");
+        await expect(frame).toBeInViewport(WHOLE);
+        expect((await boxOf(frame)).height).toBeLessThanOrEqual(viewport.height - HOST_HEADER_PX);
+        expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(viewport.width);
+        if (isExercise) {
+          await expectCheckWithVerdict(lab, lab.button(WORDS[lang].check));
+          if (screen === "phone") await lab.button(WORDS[lang].cluster).click();
+          // A database is drawn once it has a row.
+          await lab.button("+10 s").click();
+          await expect(lab.element.locator(".clock time")).toHaveText(/^\d\d\.\d s/);
+        }
+        await expectPlayWithPicture(lab);
+      });
+  }
+
+test("the logs have the room until a tab opens the panel, which keeps its text when folded", async ({ lab, page }) => {
+  await page.goto("/?lang=en&experiment=playground");
+  const [brokers, entry] = [lab.element.locator(".brokers"), lab.element.locator(".entry textarea")];
+  const { width } = await boxOf(brokers);
+  expect(width).toBeGreaterThanOrEqual(480);
+  expect((await boxOf(lab.element.locator("#picture"))).height).toBeGreaterThanOrEqual(440);
+  for (const tab of await lab.element.getByRole("tab").all()) await expect(tab).toBeInViewport(WHOLE);
+  expect(await axeViolations(page, "step-index")).toEqual([]);
+
+  await lab.tab("Console").click();
+  await entry.fill("help");
+  expect((await boxOf(brokers)).width).toBeLessThan(width);
+  await lab.button("Fold the panel").click();
+  await expect(entry).toBeHidden();
+  expect((await boxOf(brokers)).width).toBe(width);
+  await lab.button("Unfold the panel").click();
+  await expect(entry).toHaveValue("help");
+  await lab.button("Enlarge this panel").click();
+  await expect(brokers).toBeHidden();
+  await lab.button("Cluster").click();
+  await expect(brokers).toBeVisible();
+});
+
+for (const { screen, side, grow, shrink, orientation } of [
+  { screen: "laptop", side: "width", grow: "ArrowLeft", shrink: "ArrowRight", orientation: "vertical" },
+  { screen: "phone", side: "height", grow: "ArrowUp", shrink: "ArrowDown", orientation: "horizontal" },
+] as const)
+  test(`on a ${screen}, the pointer and the keyboard resize the panel within its limits`, async ({ lab, page }) => {
+    await page.setViewportSize(SCREENS[screen]);
+    await lab.open("playground", PLAYGROUND);
+    const [separator, panel] = [lab.element.getByRole("separator"), lab.element.getByRole("tabpanel")];
+    const stage = await boxOf(lab.element.locator(".stage"));
+    const expectShare = async (percent: number): Promise<void> => {
+      await expect(separator).toHaveAttribute("aria-valuenow", String(percent));
+      if (percent === 0) return expect(panel).toBeHidden();
+      expect((await boxOf(lab.element.locator(".pane.panel")))[side] / stage[side]).toBeCloseTo(percent / 100);
+    };
+    await expect(separator).toHaveAttribute("aria-orientation", orientation);
+    for (const [dragged, percent] of [
+      [0.95, 75],
+      [0.2, 25],
+      [0.05, 0],
+      [0.6, 60],
+    ] as const) {
+      await separator.hover();
+      await page.mouse.down();
+      await page.mouse.move(stage.right - dragged * stage.width, stage.bottom - dragged * stage.height, { steps: 3 });
+      await page.mouse.up();
+      await expectShare(percent);
+    }
+    for (const [key, percent] of [
+      [grow, 65],
+      ["Enter", 0],
+      ["Enter", 65],
+      [shrink, 60],
+      ["End", 75],
+      [grow, 75],
+      ["Home", 25],
+      [shrink, 25],
+    ] as const) {
+      await page.keyboard.press(key);
+      await expectShare(percent);
+    }
+  });
+
+for (const [experiment, buttons, tab] of [
+  ["playground", ["Edit as file"], "Editor"],
+  ["playground", ["+ Java program"], "Java"],
+  ["playground", ["+ Broker", "+10 s", "Actions for Broker 4", "Move replicas here"], "Console"],
+  ["challenge-1-lag", ["Show a solution"], "History"],
+  ["lose-no-order", ["Fold the panel", "Solution"], "Java"],
+] as const)
+  test(`“${buttons.at(-1)}” unfolds the panel`, async ({ lab }) => {
+    await lab.open(experiment, PLAYGROUND);
+    for (const name of buttons) {
+      if (name === buttons.at(-1)) await expect(lab.element.getByRole("tabpanel")).toBeHidden();
+      await lab.element.getByRole("button", { name }).click();
+    }
+    await expect(lab.element.getByRole("tabpanel", { name: tab })).toBeVisible();
+  });
