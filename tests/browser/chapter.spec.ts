@@ -99,6 +99,23 @@ test("a block that has run too early starts over, and a section has its own clus
   await expect(page.locator("step-stage")).toHaveCount(1);
 });
 
+test("the picture below a block grows until no card is cut off", async ({ host, page }) => {
+  const readers = `for (var group : List.of("a", "b", "c")) {
+    props.put("group.id", group);
+    var reader = new KafkaConsumer<String, String>(props);
+    reader.subscribe(List.of("t"));
+    while (reader.assignment().isEmpty()) reader.poll(Duration.ofSeconds(1));
+  }
+  System.out.println("joined");
+  Thread.sleep(200_000);`;
+  await host.open(chapter(`<div data-step-setup hidden>${FILL}</div>`, pre(readers, "java")));
+  await button(page, "Run").click();
+  await expect(page.locator(".stdout").last()).toHaveText("joined");
+  const picture = page.locator("step-stage .cluster");
+  await expect.poll(() => picture.evaluate((of) => of.scrollHeight - of.clientHeight)).toBe(0);
+  expect((await page.locator("step-stage").boundingBox())?.height).toBeGreaterThan(264);
+});
+
 test("the editor has line numbers, and an error at its line", async ({ host, page }) => {
   await host.open(chapter(pre("int a;\nproducer.send(1);", "java")));
   await button(page, "Edit").click();

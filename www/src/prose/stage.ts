@@ -50,8 +50,15 @@ export class Stage extends Viewer<LiveRun> {
     Viewer.styles,
     css`
       :host {
-        --step-height: 264px;
+        --_height-min: 264px;
+        /* A host's header, and the block's buttons and output. */
+        --_around: 260px;
+        --step-height: clamp(var(--_height-min), var(--_needed, 0px), min(100svh - var(--_around), 560px));
         margin-top: 6px;
+      }
+      /* And its listing. */
+      :host([stepped]) {
+        --_around: 386px;
       }
       :host([covers]) {
         --step-height: 100%;
@@ -64,8 +71,10 @@ export class Stage extends Viewer<LiveRun> {
       .knobs > .link {
         display: none;
       }
-      :host .lab .pane.picture {
-        border: 0;
+      /* Leaves room for the time. */
+      .readout {
+        min-height: 26px;
+        padding-right: 72px;
       }
       .knobs {
         border-radius: 11px 11px 0 0;
@@ -80,7 +89,7 @@ export class Stage extends Viewer<LiveRun> {
       /* The cards are stacked. */
       @media (max-width: 560px) {
         :host {
-          --step-height: 340px;
+          --_height-min: 340px;
         }
       }
     `,
@@ -127,6 +136,17 @@ export class Stage extends Viewer<LiveRun> {
 
   override render(): TemplateResult | typeof nothing {
     return this.run ? this.renderRun(this.run) : nothing;
+  }
+
+  /** It grows until no card is cut off. It does not shrink with the cards, which would move the output below it. */
+  protected override updated(): void {
+    this.toggleAttribute("stepped", this.playground.java?.isStepped(this.program) ?? false);
+    super.updated();
+    const cluster = this.renderRoot.querySelector(".cluster");
+    // The picture has its final size once measuring it asks for no further update.
+    if (!cluster || this.isUpdatePending) return;
+    const hidden = cluster.scrollHeight - cluster.clientHeight;
+    if (hidden > 0) this.style.setProperty("--_needed", `${this.offsetHeight + hidden}px`);
   }
 
   protected override parts({ state, marks, controls, playing, speed }: LiveRun, scene: Scene): Parts {
