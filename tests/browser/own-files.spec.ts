@@ -27,6 +27,7 @@ test("a challenge without a solution can be played with the file's commands, and
   const console = `[console]\ncommands = ["${command}", "docker pause kafka1"]\nfiles.admin.properties = "client.id=me"`;
   host.files.set("/blog/mine.toml", SCENARIO + challenge + console);
   await host.open('<step-lab src="mine.toml" mode="playground"></step-lab>');
+  await lab.tab("Console").click();
   await expect(lab.button(command)).toBeVisible();
   await expect(lab.element.locator(".challenge button")).toHaveCount(0);
   await lab.button("docker pause kafka1").click();
