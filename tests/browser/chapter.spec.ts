@@ -116,6 +116,13 @@ test("the picture below a block grows until no card is cut off", async ({ host, 
   expect((await page.locator("step-stage").boundingBox())?.height).toBeGreaterThan(264);
 });
 
+test("a console consumer that has run too early starts over", async ({ host, page }) => {
+  await host.open(chapter(FILL, pre(tool("console-consumer", "--topic t --from-beginning"), "sh")));
+  await button(nth(page, 1), "Run").click();
+  await button(page, "Start over and run the earlier blocks").click();
+  await expect(nth(page, 1).locator(".stdout")).toHaveText(["v0", "v1"]);
+});
+
 test("the editor has line numbers, and an error at its line", async ({ host, page }) => {
   await host.open(chapter(pre("int a;\nproducer.send(1);", "java")));
   await button(page, "Edit").click();

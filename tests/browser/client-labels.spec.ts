@@ -30,7 +30,6 @@ for (const label of ["<i>$& (*1", "华东地区订单计费与发票开具服务
     await expect(lab.narration).toHaveText(label);
     for (const [view, part, text] of [
       ["cluster", ".consumers .client h3", label],
-      ["cluster", ".log-name small", `→ ${label}`],
       ["sequence", ".headings", label],
       ["sequence", ".scroller", label],
       ["code", "select.client", `${label} (c1)`],

@@ -156,3 +156,18 @@ export async function axeViolations(page: Page, selector: string): Promise<strin
   if (!wasReduced) await page.emulateMedia({ reducedMotion: "no-preference" });
   return violations.map(({ id, nodes: [node] }) => `${id}: ${node?.html} ${node?.failureSummary}`.replace(/\s+/g, " "));
 }
+
+/** Sets attributes, and waits until the lab reports its new position. */
+export function moveBy(element: Locator, attributes: Record<string, string>): Promise<LabStatus> {
+  return element.evaluate((lab, attributes) => {
+    const listening = new AbortController();
+    const { signal } = listening;
+    return new Promise<LabStatus>((resolve, reject) => {
+      for (const type of ["step-ready", "step-change"])
+        lab.addEventListener(type, (event) => resolve((event as CustomEvent<LabStatus>).detail), { signal });
+      lab.addEventListener("step-error", (event) => reject((event as CustomEvent<Error>).detail.message), { signal });
+      setTimeout(() => reject(`the lab did not move to ${JSON.stringify(attributes)}`), 60_000);
+      for (const [name, value] of Object.entries(attributes)) lab.setAttribute(name, value);
+    }).finally(() => listening.abort());
+  }, attributes);
+}

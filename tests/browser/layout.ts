@@ -17,7 +17,8 @@ export async function layoutFaults(host: Element, { heightMax, fits, marksVisibl
 
   // The lab measures its room after a render, and may render again.
   await new Promise(requestAnimationFrame);
-  await new Promise(requestAnimationFrame);
+  do await new Promise(requestAnimationFrame);
+  while (host.shadowRoot?.querySelector(".cluster[aria-busy]"));
   const lab = host.shadowRoot?.querySelector(".lab");
   const view = lab?.querySelector("#view");
   if (!lab || !view) return [`no lab: ${host.shadowRoot?.querySelector(".failure")?.textContent}`];

@@ -5,6 +5,7 @@ import type { Locator } from "@playwright/test";
 
 import type { Catalog } from "../../www/src/site/catalog.js";
 import { COLUMN, axeViolations, expect, test, type Lab } from "./lab.js";
+import { contentFaults } from "./picture.js";
 
 const PLAYGROUND = 'mode="playground"';
 const SCREENS = {
@@ -72,11 +73,12 @@ for (const [row, { name, isExercise }] of selected.entries())
         if (isExercise) {
           await expectCheckWithVerdict(lab, lab.button(WORDS[lang].check));
           if (screen === "phone") await lab.button(WORDS[lang].cluster).click();
-          // A database is drawn once it has a row.
-          await lab.button("+10 s").click();
-          await expect(lab.element.locator(".clock time")).toHaveText(/^\d\d\.\d s/);
         }
+        // Records and a database's rows take time to arrive.
+        await lab.button("+10 s").click();
+        await expect(lab.element.locator(".clock time")).toHaveText(/^\d\d\.\d s/);
         await expectPlayWithPicture(lab);
+        expect(await frame.evaluate(contentFaults)).toEqual([]);
       });
   }
 
@@ -101,6 +103,30 @@ test("the logs have the room until a tab opens the panel, which keeps its text w
   await expect(brokers).toBeHidden();
   await lab.button("Cluster").click();
   await expect(brokers).toBeVisible();
+});
+
+test("three brokers with two topics of three partitions fit, with their keys, and a fault is marked once", async ({
+  lab,
+  page,
+}) => {
+  await page.goto("/?lang=en&experiment=playground");
+  for (const name of ["+ Partitions", "+ Topic"]) {
+    await lab.button(name).click();
+    await lab.popover.getByRole("spinbutton").first().fill("3");
+    await lab.popover.locator(".primary").click();
+    await lab.button("+10 s").click();
+  }
+  const picture = lab.element.locator(".cluster");
+  await expect(picture.locator(".log, .tile")).toHaveCount(18);
+  await expect.poll(() => picture.evaluate((of) => of.scrollHeight - of.clientHeight)).toBe(0);
+  await expect(picture.locator(".cell.key-1 text")).toHaveText(["apple", "milk"]);
+  await expect(picture.locator(".key.key-1 text")).toHaveText(["alice", "alice"]);
+  await lab.button("Actions for Broker 2").click();
+  await lab.popover.getByRole("button", { name: /^Isolate/ }).click();
+  await expect(lab.element.locator(".activity")).toHaveText("Broker 2 was cut off from the network.");
+  await lab.button("+10 s").click();
+  await expect(picture.locator(".pill.bad")).toHaveText(["isolated"]);
+  await expect(picture.locator(".card:has(.wire.broken) h3")).toHaveText(["Broker 2"]);
 });
 
 for (const { screen, side, grow, shrink, orientation } of [
@@ -146,17 +172,18 @@ for (const { screen, side, grow, shrink, orientation } of [
   });
 
 for (const [experiment, buttons, tab] of [
+  ["playground", [/^apple$/], "Console"],
   ["playground", ["Edit as file"], "Editor"],
   ["playground", ["+ Java program"], "Java"],
   ["playground", ["+ Broker", "+10 s", "Actions for Broker 4", "Move replicas here"], "Console"],
   ["challenge-1-lag", ["Show a solution"], "History"],
   ["lose-no-order", ["Fold the panel", "Solution"], "Java"],
 ] as const)
-  test(`“${buttons.at(-1)}” unfolds the panel`, async ({ lab }) => {
+  test(`“${String(buttons.at(-1))}” unfolds the panel`, async ({ lab }) => {
     await lab.open(experiment, PLAYGROUND);
     for (const name of buttons) {
       if (name === buttons.at(-1)) await expect(lab.element.getByRole("tabpanel")).toBeHidden();
-      await lab.element.getByRole("button", { name }).click();
+      await lab.element.getByRole("button", { name }).first().click();
     }
     await expect(lab.element.getByRole("tabpanel", { name: tab })).toBeVisible();
   });

@@ -1,10 +1,8 @@
 // Experiments in a 720 px column in English and on a phone in Chinese. `EXPERIMENTS=hello,acks-0` selects them, or `all`.
 import { readFileSync } from "node:fs";
-import type { Locator } from "@playwright/test";
 
-import type { LabStatus } from "../../www/src/lab/step-lab.js";
 import type { Catalog } from "../../www/src/site/catalog.js";
-import { COLUMN, PHONE, axeViolations, expect, test, type Lab } from "./lab.js";
+import { COLUMN, PHONE, axeViolations, expect, moveBy, test, type Lab } from "./lab.js";
 import { layoutFaults, type LayoutRules } from "./layout.js";
 
 /** Loading a page costs more than loading an experiment, so a test opens this many in one page. */
@@ -28,21 +26,6 @@ const SAMPLE = [
 const selection = process.env["EXPERIMENTS"];
 const names = selection === "all" ? all : (selection?.split(",") ?? SAMPLE);
 const lessons = catalog.groups.flatMap((group) => group.lessons);
-
-/** Sets attributes, and waits until the lab reports its new position. */
-function moveBy(element: Locator, attributes: Record<string, string>): Promise<LabStatus> {
-  return element.evaluate((lab, attributes) => {
-    const listening = new AbortController();
-    const { signal } = listening;
-    return new Promise<LabStatus>((resolve, reject) => {
-      for (const type of ["step-ready", "step-change"])
-        lab.addEventListener(type, (event) => resolve((event as CustomEvent<LabStatus>).detail), { signal });
-      lab.addEventListener("step-error", (event) => reject((event as CustomEvent<Error>).detail.message), { signal });
-      setTimeout(() => reject(`the lab did not move to ${JSON.stringify(attributes)}`), 60_000);
-      for (const [name, value] of Object.entries(attributes)) lab.setAttribute(name, value);
-    }).finally(() => listening.abort());
-  }, attributes);
-}
 
 async function showView(lab: Lab, view: string): Promise<void> {
   await lab.element.evaluate((lab, view) => lab.setAttribute("view", view), view);

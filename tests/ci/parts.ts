@@ -159,7 +159,9 @@ const RELEASE: Parts = {
   installed: Object.values(binaryChecks(built("installed", "bin/steplog"), installed))
     .flat()
     .map((one) => ({ ...one, name: `${one.name}, installed` })),
-  sweep: [browserTests("layout of every experiment", "sweep playground-fit", 4792, published, { EXPERIMENTS: "all" })],
+  sweep: [
+    browserTests("layout of every experiment", "sweep picture playground-fit", 4792, published, { EXPERIMENTS: "all" }),
+  ],
   walks: [browserTests("random walks over the controls", "walk", 4793, published, { WALKS: "20" })],
   tarball: [packageTests("npm package in other projects", "--all", published)],
   platforms: [

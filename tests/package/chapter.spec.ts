@@ -105,6 +105,12 @@ test("check names the line of an error and of what it skips, and refuses markup 
   }
 });
 
+test("run names markup that Markdown takes for a paragraph", async () => {
+  const directory = project({ "a.md": inLab(COMMITS_FIRST).replace("</step-lab>\n", "</step-lab>") });
+  const { status, stderr } = await steplog(directory, "run", "crash.toml", "a.md");
+  expect([status, stderr]).toEqual([2, expect.stringMatching(/a.md:2: <step-command> ends with its paragraph/)]);
+});
+
 test("html does not replace a page that it has not written", async () => {
   const directory = project({ "a.md": CREATE, "a.html": "mine" });
   expect((await steplog(directory, "html", "a.md")).status).toBe(2);

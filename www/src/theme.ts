@@ -23,6 +23,7 @@ const PALETTE: Record<string, [light: string, dark: string]> = {
   warn: ["#874f00", "#f3c272"],
   "warn-fill": ["#ffe9c2", "#46341a"],
   mark: ["#fff1c2", "#453c18"],
+  group: ["#e7ebf2", "#29313e"],
   "key-1": ["#c9e0ff", "#24406b"],
   "key-2": ["#fbd3e9", "#5a2846"],
   "key-3": ["#e2efae", "#3d4a17"],

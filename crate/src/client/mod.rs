@@ -39,7 +39,7 @@ pub(crate) use self::consumer::{ConsumerState, decode_assignment};
 pub use self::plugins::{
     Console, ConsumerInterceptor, ConsumerPlugins, Partitioner, Partitions, ProducerInterceptor, ProducerPlugins,
 };
-pub(crate) use self::producer::Stall;
+pub(crate) use self::producer::{ProducerState, Stall, key_hash};
 pub use self::producer::{RoundRobinPartitioner, murmur2, partition_for_key};
 pub use config::{
     AdminConfig, ConfigError, ConsumerConfig, ConsumerSettings, ProducerConfig, ProducerSettings, ShareConsumerSettings,
@@ -124,6 +124,16 @@ impl Client {
     /// `None` for any other kind of client.
     pub(crate) fn consumer_state(&self) -> Option<ConsumerState> {
         if let Kind::Consumer(consumer) = &self.kind { Some(consumer.state()) } else { None }
+    }
+
+    /// `None` for any other kind of client.
+    pub(crate) fn producer_state(&self, topic: &str, now: Instant) -> Option<ProducerState<'_>> {
+        let Kind::Producer(producer) = &self.kind else { return None };
+        Some(producer.state(topic, (now.0 / 1000).cast_signed()))
+    }
+
+    pub(crate) fn producer_id_and_epoch(&self) -> Option<(i64, i16)> {
+        if let Kind::Producer(producer) = &self.kind { producer.id_and_epoch() } else { None }
     }
 
     /// `None` unless it is a producer whose sends make no progress.

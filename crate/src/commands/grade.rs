@@ -95,7 +95,7 @@ impl Grade<'_> {
                 }
                 Err(why) => (message!("grade-invalid"), cell(why)),
             };
-            rows.add_row([escape_controls(path).replace('\n', "\\n"), cell(&result), reason]);
+            rows.add_row([escape_controls(path).replace('\n', "\\n").replace('\t', "\\t"), cell(&result), reason]);
             let mut file = verdict.map_or_else(|why| self.error_json(&why), |verdict| self.json_of(&verdict));
             file["file"] = json!(path);
             files.push(file);

@@ -28,11 +28,11 @@ impl Output {
     }
 }
 
-/// Escapes the control characters that a terminal would interpret, except line breaks.
+/// Escapes the control characters that a terminal would interpret, except line breaks and tabs.
 pub(crate) fn escape_controls(text: &str) -> String {
     let mut escaped = String::new();
     for c in text.chars() {
-        match c.is_control() && c != '\n' {
+        match c.is_control() && !matches!(c, '\n' | '\t') {
             true => escaped.extend(c.escape_default()),
             false => escaped.push(c),
         }

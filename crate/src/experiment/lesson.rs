@@ -50,8 +50,8 @@ pub struct Knob {
     pub label: Option<Text>,
     pub values: Vec<KnobValue>,
     pub default: String,
-    /// The value that the last step offers.
-    pub(crate) suggested: Option<String>,
+    /// The values that the last step offers, one after another.
+    pub(crate) suggested: Vec<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -78,8 +78,20 @@ pub(crate) struct Details(pub Vec<Detail>);
 
 impl Default for Details {
     fn default() -> Details {
-        use Detail::{CommittedOffsets, Controls, Epochs, HighWatermarks, Isr, Positions, Program};
-        Details(vec![Positions, CommittedOffsets, HighWatermarks, Isr, Epochs, Program, Controls])
+        use Detail::{
+            CommittedOffsets, Controls, Epochs, HighWatermarks, Isr, Keys, PartitionNumbers, Positions, Program,
+        };
+        Details(vec![
+            Positions,
+            CommittedOffsets,
+            HighWatermarks,
+            Isr,
+            Epochs,
+            Program,
+            Controls,
+            Keys,
+            PartitionNumbers,
+        ])
     }
 }
 
@@ -122,6 +134,18 @@ pub(crate) enum Detail {
     LagChart,
     SequenceNumbers,
     Quorum,
+    /// Above the values in a log. Off if the file sets `cells`.
+    Keys,
+    /// If hidden, the only partition has its topic's name.
+    PartitionNumbers,
+    Partitioner,
+    Batching,
+    FetchWait,
+    SizeLimits,
+    BatchSizes,
+    RepeatedText,
+    FlushedOffsets,
+    Assignor,
 }
 
 /// What a playground's console starts with.

@@ -67,9 +67,8 @@ pub struct KnobInfo {
     pub label: Option<Text>,
     pub values: Vec<KnobValueInfo>,
     pub default: String,
-    /// The value that the last step offers.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    suggested: Option<String>,
+    /// The values that the last step offers.
+    suggested: Vec<String>,
     pub value: String,
 }
 

@@ -238,6 +238,7 @@ export const LESSONS: Inventory = {
   "auto-commit Consumer poll": MISTAKE,
   "auto-commit Consumer close": MISTAKE,
   "auto-commit Consumer crash": AUTO_COMMIT,
+  "auto-commit Consumer manual": atLeastOnce("clicks"),
   "database-writes App none": MISTAKE,
   "database-writes App offsets": atLeastOnce("orders", {
     faults: [...OF_PROCESS, ...OF_HANDLE],

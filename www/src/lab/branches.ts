@@ -49,12 +49,12 @@ export function choiceText({ name, label, values }: KnobInfo, value: string, lan
 
 /** A knob value that the reader has not run yet: one that the lesson suggests, or else the first knob's next. */
 export function suggestion({ lesson: { knobs }, branches }: RunState): { knob: KnobInfo; value: string } | undefined {
-  const suggesting = knobs.filter(({ suggested }) => suggested !== undefined);
+  const suggesting = knobs.filter(({ suggested }) => suggested.length > 0);
   const choices = (suggesting.length > 0 ? suggesting : knobs.slice(0, 1)).flatMap((knob) => {
     const values = knob.values.map(({ value }) => value);
-    const next = knob.suggested ?? values[(values.indexOf(knob.default) + 1) % values.length];
+    const next = values[(values.indexOf(knob.default) + 1) % values.length] ?? knob.default;
     // The lab may have opened on that value.
-    return [next ?? knob.default, knob.default].map((value) => ({ knob, value }));
+    return [...(suggesting.length > 0 ? knob.suggested : [next]), knob.default].map((value) => ({ knob, value }));
   });
   return choices.find(({ knob, value }) => branches.every((branch) => branch.knobs[knob.name] !== value));
 }

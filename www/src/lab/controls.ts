@@ -107,7 +107,9 @@ function mainButton(
 ): unknown {
   const text = labMessages[language];
   const button = (classes: string, label: string, click: (event: MouseEvent) => void): TemplateResult =>
-    html`<button class="next ${classes}" title=${isAtEnd ? label : nothing} @click=${click}>${label}</button>`;
+    html`<button class="next ${classes}" title=${isAtEnd ? label : nothing} @click=${click}>
+      ${label.split(/(?<=[.=])/).map((part) => html`${part}<wbr />`)}
+    </button>`;
   if (!isAtEnd) {
     const label = actionOf(nextStep, state.lesson, language)?.label ?? (isAtStart ? text.start : text.next);
     return button("primary", label, raises({ do: "move", direction: 1 }));

@@ -1,14 +1,17 @@
 // Fits a scene into the room, and keeps it until the scene or the room changes.
 
 import type { Around, LessonInfo, Scene, SceneOptions, Shot } from "../engine/index.js";
+import { Memo } from "../memo.js";
 import { withKeysOf } from "../views/cluster/keys.js";
-import { consumes } from "../views/cluster/labels.js";
-import { chipsPerList, layoutOf, longestLabel, type Layout, type Space } from "../views/cluster/layout.js";
+import { layoutOf, widestLabels, type LabelWidths, type Layout, type Space } from "../views/cluster/layout.js";
 import { narrow, type Width } from "./narrow.js";
-import type { OpenRun } from "./run-state.js";
+import type { OpenRun, StepShots } from "./run-state.js";
 
-/** Columns in the first request for a scene, before the labels' width is known. */
-const FIRST_COLUMNS = 12;
+/** Of the first request for a scene, before the labels' width is known. */
+const FIRST_WIDTH: Width = { columns: 12, chips: 12, withoutCells: false };
+const NO_LABELS: LabelWidths = { cell: 1, ruler: 0 };
+
+const widthOf = ({ columns, chips, tiles }: Layout): Width => ({ columns, chips, withoutCells: tiles });
 
 /** Without topics, the experiment decides which are drawn. */
 export interface SceneFilter extends Pick<SceneOptions, "cards"> {
@@ -23,18 +26,20 @@ export interface Drawing {
   keys: string[];
 }
 
+type SceneOf = (width: Width) => Scene;
+
 export class Drawer {
-  readonly #mayTileFollowers: boolean;
+  readonly #isLive: boolean;
   #around: Around | undefined;
   #keys: string[] = [];
-  #labelColumns = 1;
-  #columns = FIRST_COLUMNS;
-  #withoutCells = false;
-  #drawn: { inputs: unknown[]; drawing: Drawing } | undefined;
+  #labels = NO_LABELS;
+  #width = FIRST_WIDTH;
+  readonly #drawing = new Memo<Drawing>();
+  readonly #lessonScenes = new Memo<Scene[]>();
+  readonly #lessonLayout = new Memo<Layout>();
 
-  /** A lesson's text can refer to any replica's records, so it draws them all. */
-  constructor({ mayTileFollowers = false } = {}) {
-    this.#mayTileFollowers = mayTileFollowers;
+  constructor({ isLive = false } = {}) {
+    this.#isLive = isLive;
   }
 
   get hasOpenGap(): boolean {
@@ -51,49 +56,54 @@ export class Drawer {
 
   /** The scene at the session's position. */
   draw({ state, session }: OpenRun, space: Space, filter: SceneFilter): Drawing {
-    const around = this.#around;
-    return this.#cached([state, space, JSON.stringify(filter), around], () => ({
-      us: state.position.us,
-      ...this.#fit(state.lesson, space, (width) => session.scene({ ...width, ...filter, ...(around && { around }) })),
+    const [around, { lesson, position, storyboard }] = [this.#around, state];
+    const sceneOf = (width: Width): Scene => session.scene({ ...width, ...filter, ...(around && { around }) });
+    return this.#drawing.of([state, space, JSON.stringify(filter), around], () => ({
+      us: position.us,
+      ...(storyboard ? this.#inLesson(storyboard, lesson, space, sceneOf) : this.#fit(lesson, space, sceneOf)),
     }));
   }
 
-  /** One of a step's shots. All of them get cells of one size. */
-  drawShot(shot: Shot, shots: Shot[], lesson: LessonInfo, space: Space): Drawing {
-    return this.#cached([shot, space], () => {
-      this.#labelColumns = Math.max(this.#labelColumns, ...shots.map(({ scene }) => longestLabel(scene, lesson.cells)));
-      return { us: shot.us, ...this.#fit(lesson, space, (width) => narrow(shot.scene, width)) };
-    });
+  drawShot(shot: Shot, storyboard: StepShots[], lesson: LessonInfo, space: Space): Drawing {
+    return this.#drawing.of([shot, space], () => ({
+      us: shot.us,
+      ...this.#inLesson(storyboard, lesson, space, (width) => narrow(shot.scene, width)),
+    }));
   }
 
-  #cached(inputs: unknown[], draw: () => Drawing): Drawing {
-    if (!this.#drawn || inputs.some((input, index) => input !== this.#drawn?.inputs[index]))
-      this.#drawn = { inputs, drawing: draw() };
-    return this.#drawn.drawing;
+  /** All shots of a storyboard have one layout. */
+  #inLesson(storyboard: StepShots[], lesson: LessonInfo, space: Space, sceneOf: SceneOf): Omit<Drawing, "us"> {
+    const scenes = this.#lessonScenes.of([storyboard], () => {
+      const scenes = storyboard.flatMap(({ shots }) => shots.map(({ scene }) => scene));
+      [this.#labels, this.#keys] = [NO_LABELS, []];
+      for (const scene of scenes) this.#addLabels(scene, lesson);
+      return scenes;
+    });
+    const layout = this.#lessonLayout.of([scenes, space], () => this.#layout(scenes, lesson, space));
+    return { layout, keys: this.#keys, scene: sceneOf(widthOf(layout)) };
   }
 
-  #fit(lesson: LessonInfo, space: Space, sceneOf: (width: Width) => Scene): Omit<Drawing, "us"> {
-    const clients = lesson.clients.filter((client) => client.drawn);
-    const consumers = clients.filter(({ kind }) => consumes(kind)).length;
-    const crowd = Math.max(consumers, clients.length - consumers);
-    const width = (): Width => ({
-      columns: this.#columns,
-      chips: chipsPerList(crowd, this.#labelColumns),
-      withoutCells: this.#withoutCells,
-    });
-    const first = width();
+  #fit(lesson: LessonInfo, space: Space, sceneOf: SceneOf): Omit<Drawing, "us"> {
+    const first = this.#width;
     const scene = sceneOf(first);
-    // Cells only grow, so that they do not jump back and forth between steps.
-    this.#labelColumns = Math.max(this.#labelColumns, longestLabel(scene, lesson.cells));
-    const layout = layoutOf(scene, lesson, space, this.#labelColumns, this.#mayTileFollowers);
-    [this.#columns, this.#withoutCells] = [layout.columns, layout.tiles];
+    this.#addLabels(scene, lesson);
+    const layout = this.#layout([scene], lesson, space);
+    const width = (this.#width = widthOf(layout));
     // The labels' width is not known yet.
     if (first.withoutCells && !layout.tiles) return this.#fit(lesson, space, sceneOf);
-    this.#keys = withKeysOf(scene, lesson.cells, this.#keys);
     return {
       layout,
       keys: this.#keys,
-      scene: JSON.stringify(width()) === JSON.stringify(first) ? scene : sceneOf(width()),
+      scene: JSON.stringify(width) === JSON.stringify(first) ? scene : sceneOf(width),
     };
+  }
+
+  /** Cells only grow, so that they do not jump back and forth. */
+  #addLabels(scene: Scene, lesson: LessonInfo): void {
+    [this.#labels, this.#keys] = [widestLabels(scene, lesson, this.#labels), withKeysOf(scene, lesson, this.#keys)];
+  }
+
+  #layout(scenes: Scene[], lesson: LessonInfo, space: Space): Layout {
+    return layoutOf(scenes, lesson, space, this.#labels, this.#isLive);
   }
 }

@@ -25,12 +25,13 @@ import { narration, stepList } from "./narration.js";
 import type { Player } from "./player.js";
 import { printStyles } from "./print.css.js";
 import { actionOf } from "./step-action.js";
+import { waitText } from "./wait-text.js";
 
 export const labStyles = [
   tokens,
   shared,
   frameStyles,
-  clusterStyles,
+  ...clusterStyles,
   trafficStyles,
   outputStyles,
   chartStyles,
@@ -74,7 +75,6 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
     ${tabs(views, selected, text, (view) => raises({ do: "view", view }))}`;
   const body = html`
     ${knobs(state, language)} ${notice ? html`<p class="notice" role="status">${notice}</p>` : nothing}
-    ${beforeAndAfter(state, player.branchBeforeLink, player.isAtEnd || !player.step, language)}
     <div class="stage">
       ${split ? html`<div class="view">${view("cluster", player, surroundings)}</div>` : nothing}
       <div class="view" id="view" role="tabpanel" aria-label=${text.tabs[selected]}>
@@ -83,6 +83,7 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
       ${traffic(player.playback.phase, state.lesson.cells, keys)} ${surroundings.engineStatus ?? nothing}
       ${surroundings.hasRecordOpen ? html`<div class="pane"></div>` : nothing}
     </div>
+    ${beforeAndAfter(state, player.branchBeforeLink, player.isAtEnd || !player.step, language)}
     ${counters(scene, language)} ${narration(player, drawing, language, split || shown === "cluster")}
     ${transport(player, language, surroundings.next)} ${footer(player, language)} ${stepList(state.timeline, language)}
     ${popover ?? nothing}
@@ -116,20 +117,24 @@ export function view(
       );
     }
     case "chart":
-      return chartView(drawing.scene, language);
-    case "sequence":
+      return chartView(drawing.scene, lesson, language);
+    case "sequence": {
       if (staticSequence) return staticSequence;
+      const wait = state.shots?.find(({ wait }) => wait?.setting)?.wait;
       return html`<step-sequence
         .language=${language}
         .session=${session}
         .stored=${state.sequence}
         .stepFrame=${player.step?.frame}
+        .scene=${state.shots?.at(-1)?.scene}
+        .wait=${wait?.setting && `${waitText(wait, lesson, language)} ${wait.setting.join("=")}`}
         .timeline=${timeline}
         .position=${position}
         .fold=${player.fold}
         .selected=${frame}
         .playing=${player.playback.playing}
       ></step-sequence>`;
+    }
     case "files":
       return html`<step-files
         .language=${language}

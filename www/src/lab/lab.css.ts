@@ -44,6 +44,14 @@ export const frameStyles = css`
     overflow: hidden;
     color: var(--_soft);
   }
+  .sample {
+    position: absolute;
+    inset: 0 0 auto;
+    visibility: hidden;
+  }
+  .lab .sample .card {
+    transition: none;
+  }
   .failure {
     padding: 14px 16px;
     border: 1px solid var(--_lost);
@@ -394,8 +402,11 @@ export const frameStyles = css`
     min-width: 172px;
   }
   .transport > .onward {
-    overflow: hidden;
-    text-overflow: ellipsis;
+    padding-block: 0;
+    font-size: 13px;
+    line-height: 15px;
+    white-space: normal;
+    overflow-wrap: anywhere;
   }
   /* Any rule of the host page would otherwise win. */
   ::slotted([slot="next"]) {
@@ -409,7 +420,8 @@ export const frameStyles = css`
     font-weight: 600 !important;
     line-height: 32px;
     text-decoration: none !important;
-    text-align: center;
+    justify-content: center;
+    text-align: center !important;
     white-space: nowrap;
   }
   .transport > .square {
@@ -616,14 +628,29 @@ export const frameStyles = css`
   @container lab (max-width: 560px) {
     .lab:not(.full-screen),
     .waiting {
-      height: var(--step-height, clamp(680px, 100svh - 72px, 756px));
+      height: var(--step-height, 740px);
+    }
+    .lab:not(.full-screen):has(> .comparison) {
+      height: var(--step-height, 802px);
+    }
+    .comparison {
+      align-content: center;
+      min-height: min(62px, var(--step-height, 802px) - 740px);
+      font-size: 12px;
+    }
+    .lab:not(.full-screen):has(> .footer) > .knobs {
+      align-content: center;
+      min-height: min(76px, var(--step-height, 740px) - 664px);
     }
     .heading {
       flex-wrap: wrap;
-      padding: 3px 4px 0 10px;
+      column-gap: 0;
+      padding: 2px 4px 0 10px;
     }
     h2 {
-      font-size: 14.5px;
+      margin: 0;
+      font-size: 13.5px;
+      line-height: 15px;
     }
     .tabs {
       order: 1;
@@ -666,11 +693,26 @@ export const frameStyles = css`
     }
     .narration {
       padding-block: 5px;
-      font-size: 14px;
-      line-height: 1.36;
+      font-size: 13.5px;
+      line-height: 1.32;
     }
     .narration .about {
       font-size: 13px;
+    }
+    /* The main button is on the first screen of a phone that is 664 px high, and what is needed less often comes after it. */
+    .lab:has(> .footer) > :is(.knobs, .comparison, .footer),
+    .stepper {
+      order: 1;
+    }
+    .plain-lab .knobs {
+      background: var(--_panel);
+    }
+    .transport:has(~ .footer) {
+      flex-wrap: wrap;
+    }
+    .transport:has(~ .footer) > :is(.stepper, .scrubber) {
+      flex-basis: 100%;
+      margin: 0;
     }
     .transport {
       gap: 4px;
@@ -682,27 +724,16 @@ export const frameStyles = css`
     .transport:not(.steps) > .next {
       min-width: 64px;
     }
-    .transport.steps {
-      flex-wrap: wrap;
-      padding-top: 3px;
-    }
-    .steps .next,
+    .transport:has(~ .footer) .next,
     ::slotted([slot="next"]) {
       flex: 1 1 0;
     }
     .transport > .onward {
-      padding-block: 0;
-      font-size: 12.5px;
-      line-height: 15px;
-      white-space: normal;
+      padding-inline: 4px;
+      font-size: 12px;
     }
     :is(.onward, slot) ~ .square {
       display: none;
-    }
-    .stepper {
-      order: -1;
-      flex-basis: 100%;
-      margin: 0;
     }
     .transport time,
     .speed {

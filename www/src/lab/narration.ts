@@ -56,6 +56,21 @@ export function narration(
   </div>`;
 }
 
+/** A caption as high as this step's, or the opening's. */
+export function captionSample(
+  player: Player,
+  step: StepView | undefined,
+  scene: Scene,
+  language: Language,
+): TemplateResult {
+  const content = step
+    ? stepText(markup(step.text[language]), step, player, scene, language)
+    : html`<p class="about">${markup(player.run.state.lesson.about[language])}</p>`;
+  return html`<div class="caption">
+    <div class="narration"><div>${content}</div></div>
+  </div>`;
+}
+
 /** All steps, for paper and for readers without script. */
 export function stepList({ steps }: TimelineInfo, language: Language): TemplateResult | typeof nothing {
   if (steps.length === 0) return nothing;
@@ -64,18 +79,11 @@ export function stepList({ steps }: TimelineInfo, language: Language): TemplateR
   </ol>`;
 }
 
-function stepText(
-  text: Parts,
-  { question }: StepView,
-  player: Player,
-  scene: Scene,
-  language: Language,
-): TemplateResult {
-  const { step, lesson } = player.run.state;
-  const hasArrived = !player.playback.phase;
+function stepText(text: Parts, step: StepView, player: Player, scene: Scene, language: Language): TemplateResult {
+  const [{ question }, { lesson, timeline }] = [step, player.run.state];
   if (!question)
-    return html`<p>${text} ${hasArrived ? whyLink(player, scene, language) : nothing}</p>
-      ${step === lesson.stepCount - 1 && hasArrived ? verdict(player, language) : nothing}`;
+    return html`<p>${text} ${whyLink(player, scene, language)}</p>
+      ${step === timeline.steps[lesson.stepCount - 1] ? verdict(player, language) : nothing}`;
   return html`<p>${text}</p>
     <div class="question" role="group" aria-labelledby="question">
       <p id="question">${markup(question.text[language])}</p>

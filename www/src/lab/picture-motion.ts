@@ -23,6 +23,7 @@ export class PictureMotion {
       const isForward = before?.state.lesson === state.lesson && before.state.position.event < state.position.event;
       this.#flights.update(root, state.step === undefined && isForward);
       this.#emphasis.update(root, phase !== undefined || (!hasMoved && before.phase !== undefined));
+      for (const animation of this.#traffic) animation.cancel();
       this.#traffic = phase ? moveTraffic(root, phase) : [];
     }
     for (const animation of this.#traffic) animation.playbackRate = playing ? 1 : 0;

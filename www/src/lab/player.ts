@@ -1,6 +1,7 @@
 // What a reader has chosen in an open lab, and what each command does. It touches no DOM, so it also runs at build time.
 
-import type { LessonInfo, Scene, Shot, StepKind, StepView, Tab, TimelineInfo } from "../engine/index.js";
+import type { Scene, Shot, StepKind, StepView, Tab } from "../engine/index.js";
+import { Memo } from "../memo.js";
 import { application } from "../views/cluster/excerpt.js";
 import type { Space } from "../views/cluster/layout.js";
 import type { Command } from "./commands.js";
@@ -41,8 +42,8 @@ export class Player {
   #hasExplored = false;
   readonly #drawer = new Drawer();
   readonly #animatedView: () => Tab | undefined;
-  #program: { lesson: LessonInfo; client: string; lines: string[] } | undefined;
-  #beats: { timeline: TimelineInfo; fold: boolean; instants: Float64Array } | undefined;
+  readonly #program = new Memo<string[]>();
+  readonly #beats = new Memo<Float64Array>();
 
   /** `animatedView` is the view that shows the way to a step now, if any does. */
   constructor(run: Run | StoredRun, changed: () => void, animatedView = (): Tab | undefined => undefined) {
@@ -109,24 +110,23 @@ export class Player {
   /** The instants at which something is drawn. The scrubber and playback give each the same room. */
   get beats(): Float64Array {
     const { timeline } = this.run.state;
-    if (this.#beats?.timeline !== timeline || this.#beats.fold !== this.fold) {
+    return this.#beats.of([timeline, this.fold], () => {
       const instants = this.run.session?.beats(this.fold).filter((us) => us > 0 && us < timeline.endUs) ?? [];
-      this.#beats = { timeline, fold: this.fold, instants: Float64Array.of(0, ...instants, timeline.endUs) };
-    }
-    return this.#beats.instants;
+      return Float64Array.of(0, ...instants, timeline.endUs);
+    });
   }
 
-  /** The scene that is shown now, laid out for this much room. */
-  drawing(space: Space): Drawing & { program: string[] } {
-    const drawing = this.#draw(space);
+  /** The scene that is shown now, or another shot of the lesson, laid out for this much room. */
+  drawing(space: Space, shot?: Shot): Drawing & { program: string[] } {
+    const drawing = this.#draw(space, shot);
     return { ...drawing, program: this.#programOf(drawing.scene) };
   }
 
-  #draw(space: Space): Drawing {
+  #draw(space: Space, other: Shot | undefined): Drawing {
     const { run } = this;
-    const { lesson, timeline, position, shots = [] } = run.state;
-    const shot = this.earlierShot ?? shots.at(-1);
-    if (shot && !this.#drawer.hasOpenGap) return this.#drawer.drawShot(shot, shots, lesson, space);
+    const { lesson, timeline, position, shots, storyboard } = run.state;
+    const shot = other ?? (this.#drawer.hasOpenGap ? undefined : (this.earlierShot ?? shots?.at(-1)));
+    if (shot && storyboard) return this.#drawer.drawShot(shot, storyboard, lesson, space);
     if (!run.session) throw new Error("a stored run is always at a step");
     const reached = this.step ?? timeline.steps.findLast(({ event }) => event <= position.event);
     return this.#drawer.draw(run, space, { topics: reached?.topics ?? this.topics });
@@ -134,10 +134,7 @@ export class Player {
 
   #programOf(scene: Scene): string[] {
     const [client, { lesson }] = [application(scene)?.name, this.run.state];
-    if (client === undefined) return [];
-    if (this.#program?.lesson !== lesson || this.#program.client !== client)
-      this.#program = { lesson, client, lines: this.run.program(client) };
-    return this.#program.lines;
+    return client === undefined ? [] : this.#program.of([lesson, client], () => this.run.program(client));
   }
 
   phases(): Phase[] {
@@ -238,7 +235,7 @@ export class Player {
       case "toggle-events": {
         if (step !== undefined) this.stepBy = "event";
         const latest = timeline.steps.findLastIndex(({ event }) => event <= position.event);
-        return run.go(step === undefined ? { step: Math.max(0, latest) } : "here");
+        return run.go(step === undefined ? { step: Math.max(0, latest) } : isAtStart ? START : "here");
       }
       case "apply":
         this.prediction = this.branchBeforeLink = undefined;

@@ -2,23 +2,36 @@
 
 import type { ReactiveController, ReactiveElement } from "lit";
 
-import type { Space } from "../views/cluster/layout.js";
-import { CardHeights } from "./card-heights.js";
+import { nextTask } from "../engine/scheduler.js";
+import { Memo } from "../memo.js";
+import { SIDES, type Side, type Space } from "../views/cluster/layout.js";
+import { placeLines } from "../views/cluster/lines.js";
 import { DEFAULT_SPACE } from "./lab-template.js";
+import type { Samples } from "./lesson-samples.js";
+import { PartHeights, measureEach } from "./part-heights.js";
 
 /** From this width, full screen shows two views. */
 const SPLIT_WIDTH_MIN = 1100;
-/** The cluster view's padding and legend. */
-const CLUSTER_MARGIN = 38;
-/** The gap between stacked columns. */
-const STACK_GAP = 16;
+/** Of the cluster view. */
+const PADDING = 12;
+const LEGEND_HEIGHT = 26;
+
+const heightOf = (element: Element | null | undefined): number => element?.getBoundingClientRect().height ?? 0;
+
+/** Whether the clients are above and below the brokers. */
+const isStacked = (brokers: Element): boolean =>
+  getComputedStyle(brokers.parentElement ?? brokers).flexDirection === "column";
 
 export class Room implements ReactiveController {
   space: Space = DEFAULT_SPACE;
   readonly #host: ReactiveElement;
-  readonly #cards = new CardHeights();
+  readonly #parts = new PartHeights();
+  readonly #rowsHeight = new Memo<number>();
+  readonly #lessonFit = new Memo<{ tight: Side[] }>();
   #observer: ResizeObserver | undefined;
   #measured: unknown;
+  /** The layout whose samples were measured in this task. */
+  #pausedAt: string | undefined;
 
   constructor(host: ReactiveElement) {
     this.#host = host;
@@ -51,22 +64,75 @@ export class Room implements ReactiveController {
     this.fullScreen = false;
   }
 
-  /**
-   * Call after each render. `state` changes with the position. For one state the height only shrinks, so that cards
-   * which wrap cannot make the layout oscillate. Cards do not shrink while `period` has the same items.
-   */
+  /** Call after each render. `state` changes with the position. Cards do not shrink while `period` has the same items. */
   measure(state: unknown, ...period: unknown[]): void {
-    const cluster = this.#host.renderRoot.querySelector(".cluster");
-    const brokers = cluster?.querySelector(".brokers");
-    if (!cluster || !brokers || brokers.clientWidth === 0) return;
-    this.#cards.keep(cluster, [...period, cluster.clientWidth, cluster.className]);
-    const stacked = [...cluster.querySelectorAll(".side")].filter(
-      (side) => side.clientWidth === brokers.parentElement?.clientWidth,
+    const [cluster, brokers] = this.#picture ?? [];
+    if (!cluster || !brokers) return;
+    this.#parts.keep(cluster, period);
+    cluster.style.removeProperty("--top");
+    this.#fit(state, cluster, brokers, cluster.clientHeight - PADDING - LEGEND_HEIGHT, []);
+  }
+
+  /** As `measure`, at a step. The picture gets the room that the longest caption leaves, and one place in it. */
+  measureLesson(samples: Samples): void {
+    const [cluster, brokers] = this.#picture ?? [];
+    const lab = cluster?.closest(".lab");
+    // On paper the picture decides the height.
+    if (!cluster || !brokers || !lab || matchMedia("print").matches) return;
+    if (this.#pausedAt !== undefined && this.#pausedAt !== samples.layout) return;
+    const rows = [...lab.querySelectorAll(".comparison, .counters, .caption")].reduce(
+      (sum, row) => sum + heightOf(row),
+      0,
     );
-    const taken = stacked.reduce((sum, side) => sum + side.clientHeight + STACK_GAP, CLUSTER_MARGIN);
-    const space = { width: brokers.clientWidth, height: cluster.clientHeight - taken };
+    const rowsMax = this.#rowsHeight.of([...samples.inputs, lab.clientWidth], () =>
+      Math.max(...measureEach(lab, samples.rows(), heightOf)),
+    );
+    // A record's details can take the place of the caption.
+    const hasCaption = heightOf(lab.querySelector(".caption")) > 0;
+    const height = Math.round(heightOf(cluster) + (hasCaption ? rows - rowsMax : 0)) - PADDING;
+    const fit = this.#lessonFit.of([...samples.inputs, cluster.offsetWidth, height], () => ({ tight: [] }));
+    const isSettled = fit === this.#measured && brokers.clientWidth >= this.space.width;
+    if (isSettled && this.#parts.reserve(cluster, samples)) this.#pause(cluster, samples.layout);
+    const [estimate = 0, drawing = 0, legend = 0] = [".space", ".drawing", ".legend"].map((part) =>
+      heightOf(cluster.querySelector(part)),
+    );
+    cluster.style.setProperty(
+      "--top",
+      `${Math.floor(Math.max(0, Math.min((height - estimate) / 2, height - drawing)))}px`,
+    );
+    const isTight = (side: Side): boolean =>
+      isStacked(brokers)
+        ? drawing > height && cluster.matches(".dense")
+        : heightOf(cluster.querySelector(`.${side}`)) + legend > height;
+    const tight = SIDES.filter((side) => fit.tight.includes(side) || (isSettled && isTight(side)));
+    if (tight.length > fit.tight.length) [fit.tight, this.#measured] = [tight, undefined];
+    this.#fit(fit, cluster, brokers, height - legend, fit.tight);
+    if (!isSettled) this.#host.requestUpdate();
+  }
+
+  /** Measuring a lesson takes tens of milliseconds, so another layout waits for the next task. */
+  #pause(cluster: Element, layout: string): void {
+    [this.#pausedAt, cluster.ariaBusy] = [layout, "true"];
+    void nextTask().then(() => {
+      [this.#pausedAt, cluster.ariaBusy] = [undefined, null];
+      this.#host.requestUpdate();
+    });
+  }
+
+  get #picture(): [cluster: HTMLElement, brokers: Element] | undefined {
+    const cluster = this.#host.renderRoot.querySelector<HTMLElement>(".cluster");
+    const brokers = cluster?.querySelector(".brokers");
+    return cluster && brokers?.clientWidth ? [cluster, brokers] : undefined;
+  }
+
+  /** For one state the room only shrinks, so that wrapping or a scrollbar cannot make the layout oscillate. */
+  #fit(state: unknown, cluster: Element, brokers: Element, height: number, tight: Side[]): void {
+    placeLines(cluster);
+    const clients = isStacked(brokers) ? heightOf(brokers.parentElement) - heightOf(brokers) : 0;
+    const space = { width: brokers.clientWidth, height: Math.round(height - clients), tight };
     const excess = brokers.clientHeight - space.height;
     if (state === this.#measured) {
+      space.width = Math.min(space.width, this.space.width);
       space.height = Math.min(space.height, this.space.height);
       // The layout estimates its height, and wrapped labels can make it taller.
       if (excess > 0 && !cluster.matches(".dense")) space.height -= excess;
@@ -74,7 +140,7 @@ export class Room implements ReactiveController {
       this.#host.requestUpdate();
     }
     this.#measured = state;
-    if (space.width === this.space.width && space.height === this.space.height) return;
+    if (JSON.stringify(space) === JSON.stringify(this.space)) return;
     this.space = space;
     this.#host.requestUpdate();
   }

@@ -8,6 +8,10 @@ export type Destination = "first" | "last" | "here" | { step: number } | { us: n
 /** Before the first event. `{ us: 0 }` is after all events of that instant. */
 export const START = { event: 0 };
 
+export interface StepShots {
+  shots: Shot[];
+}
+
 export interface RunState {
   lesson: LessonInfo;
   timeline: TimelineInfo;
@@ -17,6 +21,8 @@ export interface RunState {
   step: number | undefined;
   /** At a step: the scenes that lead to it. The last is its own. */
   shots?: Shot[] | undefined;
+  /** At a step: those of all steps. */
+  storyboard?: StepShots[] | undefined;
   /** Without a session, at a step that opens on the Sequence tab: its recent frames and marks. */
   sequence?: SequenceView;
   /** Whether the reader is at the opening of an experiment without narration. */

@@ -6,13 +6,12 @@ import {
   type BranchInfo,
   type LessonInfo,
   type Session,
-  type Shot,
   type StepKind,
   type TimelineInfo,
   type UserAction,
 } from "../engine/index.js";
-import { freeAfterRender, workUntil } from "../engine/scheduler.js";
-import { START, counterpart, type Destination, type OpenRun, type RunState } from "./run-state.js";
+import { freeAfterRender, nextTask, workUntil } from "../engine/scheduler.js";
+import { START, counterpart, type Destination, type OpenRun, type RunState, type StepShots } from "./run-state.js";
 import type { StoredRun } from "./stored-run.js";
 import { knobsOf, type Storyboards } from "./storyboards.js";
 
@@ -33,6 +32,8 @@ export class Run implements OpenRun {
   #state: RunState | undefined;
   #move = new AbortController();
   #computed = false;
+  /** Of the current branch. */
+  #storyboard: StepShots[] | undefined;
   #closed = false;
 
   constructor(session: Session, listener: RunListener, storyboards?: Storyboards) {
@@ -89,6 +90,8 @@ export class Run implements OpenRun {
     if (this.replaying && (!(await workUntil(session, () => true, signal)) || signal.aborted)) return false;
     const lesson = this.replaying ? session.lesson() : this.state.lesson;
     const target = resolve(destination, lesson);
+    if (this.replaying) this.#storyboard = this.#storyboards?.find(knobsOf(lesson))?.steps;
+    if (!this.#storyboard && typeof target === "object" && "step" in target) await this.#makeStoryboard(lesson, signal);
     const progress = await workUntil(session, ({ computedUs }) => this.#covers(target, computedUs), signal);
     if (!progress || signal.aborted) return false;
     const isUnchanged = this.#computed && !this.replaying;
@@ -96,8 +99,9 @@ export class Run implements OpenRun {
     const branches = isUnchanged ? this.state.branches : this.#branches();
     const step = this.#seek(target, timeline);
     const opening = step === undefined && isOpening(destination);
-    const shots = step === undefined ? undefined : this.#shots(lesson, step);
-    this.#state = { lesson, timeline, branches, step, shots, opening, position: session.position() };
+    const storyboard = step === undefined ? undefined : this.#storyboard;
+    const shots = storyboard?.[step ?? 0]?.shots;
+    this.#state = { lesson, timeline, branches, step, shots, storyboard, opening, position: session.position() };
     this.unapplied = progress.unapplied;
     this.replaying = false;
     this.#computed = progress.done;
@@ -144,8 +148,15 @@ export class Run implements OpenRun {
     await this.go(destination);
   }
 
-  #shots(lesson: LessonInfo, step: number): Shot[] {
-    return this.#storyboards?.find(knobsOf(lesson))?.steps[step]?.shots ?? this.session.shots(step);
+  /** A step's layout depends on all steps. This moves the session. */
+  async #makeStoryboard({ stepCount }: LessonInfo, signal: AbortSignal): Promise<void> {
+    const [{ session }, steps] = [this, new Array<StepShots>()];
+    await workUntil(session, () => this.#covers({ step: stepCount - 1 }, 0), signal);
+    while (!signal.aborted && steps.length < session.timeline().steps.length) {
+      steps.push({ shots: session.shots(steps.length) });
+      await nextTask();
+    }
+    if (!signal.aborted) this.#storyboard = steps;
   }
 
   /** The session has no outcome for a branch that the reader left before the engine arrived. */

@@ -30,7 +30,7 @@ export interface Phase {
 export const fails = ({ isLost, error }: ShotMessage): boolean => isLost || error !== undefined;
 
 function roundMs(messages: ShotMessage[]): number {
-  if (messages.some((message) => fails(message) || message.isUnread)) return PHASE_MS.failedRound;
+  if (messages.some((message) => fails(message) || message.isUnread || message.delayUs)) return PHASE_MS.failedRound;
   return messages.every(({ isBackground }) => isBackground) ? PHASE_MS.backgroundRound : PHASE_MS.round;
 }
 

@@ -24,6 +24,7 @@ import { EngineStatus } from "./engine-status.js";
 import { documentParsed } from "./inline-file.js";
 import { shortcut } from "./keyboard.js";
 import { labStyles, labTemplate } from "./lab-template.js";
+import { samplesOf } from "./lesson-samples.js";
 import { linkParameters, linkTo, parseLink, playgroundParameters, shareUrl, type Link } from "./link.js";
 import { openLesson, type OpenLesson } from "./open-lesson.js";
 import { PictureMotion, isSamePlace } from "./picture-motion.js";
@@ -465,7 +466,9 @@ export class StepLab extends LitElement implements StepLabElement {
     const { player } = this;
     if (!player || this.playground) return;
     const [before, now, { isAtStart }] = [this.#shown, player.run.state, player];
-    this.#room.measure(now, now.shots ?? now.lesson);
+    const samples = samplesOf(player, this.#room.space, this.#language);
+    if (samples) this.#room.measureLesson(samples);
+    else this.#room.measure(now, now.lesson);
     this.#shown = { state: now, isAtStart };
     const needsEngine = !player.run.session && (this.#room.split || !player.canDraw(player.view));
     if (needsEngine && this.#engine.isIdle) void this.#needEngine(player);

@@ -79,6 +79,14 @@ export class StoredRun {
     });
     const found = steps[step];
     if (!found) throw new Error(`the storyboard of ${lesson.name} has no steps`);
-    return { lesson, timeline, step, ...found, opening: false, branches: this.#branches.map(branch) };
+    return {
+      lesson,
+      timeline,
+      step,
+      ...found,
+      storyboard: steps,
+      opening: false,
+      branches: this.#branches.map(branch),
+    };
   }
 }

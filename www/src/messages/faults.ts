@@ -131,7 +131,10 @@ export const faultMessages: Record<Verb, Record<Language, FaultMessages>> = {
     },
   },
   // The engine reports an isolation as one cut link for each peer.
-  isolate: cutLink,
+  isolate: {
+    en: { ...cutLink.en, caption: (m) => `${m.who} was cut off from the network.` },
+    zh: { ...cutLink.zh, caption: (m) => `${m.who} 被隔离，网络全部中断。` },
+  },
   "cut-link": cutLink,
   heal: {
     en: {

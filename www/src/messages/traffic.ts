@@ -7,6 +7,9 @@ interface TrafficMessages {
   response: (api: string) => string;
   lost: string;
   unread: string;
+  ending: (commits: boolean) => string;
+  epoch: (epoch: number) => string;
+  late: (time: string) => string;
   waits: Record<WaitKind, (subject: string) => string>;
 }
 
@@ -14,6 +17,9 @@ const en: TrafficMessages = {
   response: (api) => `${api} response`,
   lost: "lost",
   unread: "not read yet",
+  ending: (commits) => (commits ? "commit" : "abort"),
+  epoch: (epoch) => `, epoch ${epoch}`,
+  late: (time) => `arrives late: sent ${time} ago`,
   waits: {
     "broker-heartbeat": (broker) => `The controller waits for a heartbeat from broker ${broker}:`,
     follower: (broker) => `The leader waits for broker ${broker} to catch up:`,
@@ -21,7 +27,7 @@ const en: TrafficMessages = {
     response: (client) => `${client} waits for a response:`,
     delivery: (client) => `${client} waits for an acknowledgement:`,
     metadata: (client) => `${client} waits for the topic’s metadata:`,
-    "long-poll": (client) => `The broker holds the fetch of ${client}:`,
+    "long-poll": (client) => `The broker holds the fetch of ${client} for more data:`,
     "member-heartbeat": (client) => `The coordinator waits for a heartbeat from ${client}:`,
     "next-heartbeat": (client) => `Until the next heartbeat of ${client}:`,
     poll: (client) => `${client} does not call poll():`,
@@ -38,6 +44,9 @@ const zh: TrafficMessages = {
   response: (api) => `${api} 响应`,
   lost: "丢失",
   unread: "尚未读取",
+  ending: (commits) => (commits ? "提交" : "中止"),
+  epoch: (epoch) => `，纪元 ${epoch}`,
+  late: (time) => `延迟到达：${time} 前发出`,
   waits: {
     "broker-heartbeat": (broker) => `控制器等待 broker ${broker} 的心跳：`,
     follower: (broker) => `leader 等待 broker ${broker} 追上进度：`,

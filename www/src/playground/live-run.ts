@@ -14,7 +14,7 @@ import type {
 import { freeAfterRender, nextTask } from "../engine/scheduler.js";
 import { textsOf } from "../error-message.js";
 import type { OpenRun, RunState } from "../lab/run-state.js";
-import { isNotable, isOver } from "./notable.js";
+import { asIsolation, isNotable, isOver } from "./notable.js";
 
 export const SPEEDS = [0.002, 0.01, 0.1, 1, 10, 60];
 /** The picture is drawn this often while time runs. Every frame simulates, so that no frame has all of the work. */
@@ -327,7 +327,9 @@ export class LiveRun implements OpenRun {
     this.state = { lesson, timeline, branches, position, step: undefined, opening: false };
     [this.controls, this.journal] = [session.controls(), session.journal()];
     const marks = session.sequence(fromUs, true).marks.filter((mark) => mark.us >= fromUs);
-    const notable = marks.filter((mark) => isNotable(mark, timeline));
+    const notable = marks
+      .filter((mark) => isNotable(mark, timeline))
+      .map((mark) => asIsolation(mark, timeline, this.controls));
     if (notable.length > 0 || !isForward) this.marks = notable.filter(({ event }) => event === notable.at(-1)?.event);
     this.marks = this.marks.filter((mark) => !isOver(mark, marks));
     this.#listener.moved(continuous);

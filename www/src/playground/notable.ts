@@ -1,4 +1,4 @@
-import type { MarkView, TimelineInfo } from "../engine/index.js";
+import type { Controls, MarkView, TimelineInfo } from "../engine/index.js";
 
 /** Routine events would replace the caption faster than anyone can read. */
 const ROUTINE: ReadonlySet<MarkView["kind"]> = new Set([
@@ -34,4 +34,14 @@ export function isOver({ kind, lane, event }: MarkView, marks: MarkView[]): bool
       (later) => later.lane === lane && later.event > event && (later.kind === "ok" || later.kind === "closed"),
     )
   );
+}
+
+/** An isolation cuts one link after another, and the caption would name only the last. */
+export function asIsolation(mark: MarkView, { lanes }: TimelineInfo, { nodes }: Controls): MarkView {
+  const { what, lane } = mark;
+  const isIsolated = nodes.some(
+    ({ id, commands }) => String(id) === lanes[lane]?.name && commands.includes("reconnect"),
+  );
+  if (what.type !== "fault" || mark.kind !== "link-cut" || !isIsolated) return mark;
+  return { ...mark, what: { ...what, fault: { ...what.fault, verb: "isolate" } } };
 }

@@ -46,7 +46,7 @@ export class OpeningPicture extends LitElement {
   @property({ attribute: false }) stored!: StoredOpening;
   @property() language: Language = "en";
   readonly #room = new Room(this);
-  readonly #drawer = new Drawer({ mayTileFollowers: true });
+  readonly #drawer = new Drawer({ isLive: true });
 
   /** Closed, so that a script that searches the lab finds only the controls that work. */
   static override shadowRootOptions: ShadowRootInit = { mode: "closed" };
@@ -84,7 +84,7 @@ export class OpeningPicture extends LitElement {
     const { language } = this;
     const { lesson, controls, shot } = this.stored;
     const picture = clusterView({
-      ...this.#drawer.drawShot(shot, [shot], lesson, this.#room.space),
+      ...this.#drawer.drawShot(shot, [{ shots: [shot] }], lesson, this.#room.space),
       cells: lesson.cells,
       details: lesson.details,
       text: clusterMessages[language],

@@ -89,6 +89,15 @@ export const playgroundStyles = css`
   .view .cluster {
     grid-template-rows: 0 0 auto;
   }
+  /* The logs get the room. */
+  @container view (min-width: 561px) {
+    .view .cluster {
+      --gap: clamp(22px, 3.2cqw, 56px);
+    }
+    .view .consumers.crowded:not(.alone) {
+      flex-basis: clamp(150px, 24%, 300px);
+    }
+  }
   @container view (min-width: 561px) and (min-height: 480px) {
     .side {
       padding-top: 42px;

@@ -225,7 +225,7 @@ export class StepPlayground extends Viewer<LiveRun> {
       this.panelSize.setFolded(!opensConsole);
     }
     this.toggleAttribute("exercise", exercise !== undefined);
-    [this.failure, this.shownTopic, this.drawer] = ["", "", new Drawer({ mayTileFollowers: true })];
+    [this.failure, this.shownTopic, this.drawer] = ["", "", new Drawer({ isLive: true })];
     this.#blocks.end();
     [this.#challenge, this.#blocks] = [new ChallengeBanner(), new Blocks()];
     this.#undone = undefined;

@@ -70,7 +70,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   @state() private fold = true;
   protected readonly panelSize = new PanelSize(this);
   protected readonly dialog = new Popover<Content>(this);
-  protected drawer = new Drawer({ mayTileFollowers: true });
+  protected drawer = new Drawer({ isLive: true });
   /** How many of the journal's errors the reader has seen. */
   protected reportedErrors = 0;
   /** Whether a render reads more than the scene. It cannot wait for the next frame then, when the session is further. */
@@ -245,6 +245,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   async #openDetails(run: Run, details: Details, anchor: Element | undefined): Promise<void> {
     if (run.progress !== undefined) return;
     if (details.show !== "settings") run.pause();
+    // A record's details cover the panel.
+    if (details.show === "record") this.panelSize.setFolded(false);
     await this.dialog.open({ shown: new DetailsView(details, run), error: "" }, anchor);
   }
 

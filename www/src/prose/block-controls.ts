@@ -264,14 +264,14 @@ export abstract class BlockControls extends LitElement {
     }
   }
 
-  /** Meanwhile the buttons do nothing, and the engine's download is shown. */
-  protected async waitFor<Result>(loading: Promise<Result>): Promise<Result> {
+  #withoutButtons<Result>(loading: Promise<Result>): Promise<Result> {
     this.starting = true;
-    try {
-      return await this.#engine.during(loading);
-    } finally {
-      this.starting = false;
-    }
+    return loading.finally(() => (this.starting = false));
+  }
+
+  /** Meanwhile the buttons do nothing, and the engine's download is shown. */
+  protected waitFor<Result>(loading: Promise<Result>): Promise<Result> {
+    return this.#withoutButtons(this.#engine.during(loading));
   }
 
   protected openPlayground(args?: string[]): Promise<StepPlayground> {
@@ -301,8 +301,7 @@ export abstract class BlockControls extends LitElement {
   /** Meanwhile the page shows the author's text, so the edit must not run. */
   async #loadEditor(): Promise<void> {
     if (this.isEditorLoaded) return;
-    this.starting = true;
-    await loadChunk(import("./block-editor.js")).finally(() => (this.starting = false));
+    await this.#withoutButtons(loadChunk(import("./block-editor.js")));
     this.isEditorLoaded = true;
   }
 

@@ -17,7 +17,6 @@ import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { siteMessages } from "../messages/site.js";
 import type { Space } from "../views/cluster/layout.js";
-import { consumes } from "../views/cluster/labels.js";
 import { loadShares } from "../views/cluster/load-shares.js";
 import { staticSequence } from "./static-sequence.js";
 
@@ -127,9 +126,8 @@ function pictures(player: Player): Record<Language, string> {
   // The other views need script.
   if (!isSceneView(player.view) && !(player.view === "sequence" && player.run.state.sequence))
     player.chosenView = "cluster";
-  const { scene } = player.drawing(DEFAULT_SPACE);
-  const hasLeft = scene.clients.some(({ role }) => !consumes(role));
-  const hasRight = scene.clients.some(({ role }) => consumes(role)) || scene.database.length > 0;
+  const { cards } = player.drawing(DEFAULT_SPACE).layout;
+  const [hasLeft, hasRight] = [cards.producers.length > 0, cards.consumers.length > 0 || cards.hasDatabase];
   const [wide, narrow] = SPACES[hasLeft && hasRight ? 2 : hasLeft || hasRight ? 1 : 0].map((space, index) => {
     const sequence = (language: Language): TemplateResult | undefined =>
       staticSequence(player, (SPACES[0][index] ?? space).width, language);

@@ -48,8 +48,15 @@ export function staticSequence(
   language: Language,
 ): TemplateResult | undefined {
   if (view !== "sequence") return undefined;
-  const { timeline, position, sequence: stored } = run.state;
-  const properties: Partial<StepSequence> = { stored, timeline, position, language, stepFrame: step?.frame };
+  const { timeline, position, sequence: stored, shots } = run.state;
+  const properties: Partial<StepSequence> = {
+    stored,
+    timeline,
+    position,
+    language,
+    stepFrame: step?.frame,
+    scene: shots?.at(-1)?.scene,
+  };
   return html`${unsafeHTML(`<style>${styles.cssText}</style>`)}
     <div class="static-sequence">${Object.assign(new StepSequence(), properties).renderStatic(width)}</div>`;
 }

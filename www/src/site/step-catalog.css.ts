@@ -46,9 +46,7 @@ export const catalogStyles = css`
   }
   /* Laying out every list would delay the lab above them. */
   @media screen {
-    .tile > *,
-    .tasks,
-    .features {
+    :host(:not([revealed])) :is(.tile > *, .tasks, .features) {
       content-visibility: auto;
       contain-intrinsic-block-size: auto 160px;
       /* For focus rings. */

@@ -25,6 +25,8 @@ export class StepCatalog extends LitElement {
   static override styles = [shared, listStyles, pictureStyles, catalogStyles];
 
   reveal(selector?: string): void {
+    // Estimated heights would move the section after the scroll.
+    this.toggleAttribute("revealed", true);
     const section = selector === undefined ? null : this.renderRoot.querySelector(selector);
     (section ?? this.renderRoot).querySelector("a")?.focus({ preventScroll: true });
     (section ?? this).scrollIntoView();

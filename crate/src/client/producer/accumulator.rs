@@ -9,6 +9,7 @@ use super::batch::{BatchId, ProducerBatch, Waiter};
 use super::buffer::BufferPool;
 use super::idempotence::Idempotence;
 use super::partitioner::StickyPartitioner;
+use super::state::BatchFill;
 use crate::client::backoff::ExponentialBackoff;
 use crate::client::config::{ConnectionConfig, ProducerConfig};
 use crate::client::metadata::{Metadata, TopicMetadata};
@@ -72,6 +73,8 @@ pub(super) struct Accumulator {
     transactional: bool,
     pub closed: bool,
     pub flushing: bool,
+    /// Of the batch that was last sent for the first time.
+    last_drained: Option<BatchFill>,
 }
 
 /// The result of `append`.
@@ -110,6 +113,7 @@ impl Accumulator {
             transactional,
             closed: false,
             flushing: false,
+            last_drained: None,
         }
     }
 
@@ -331,9 +335,20 @@ impl Accumulator {
             // The observed ratio improves the size estimate of later batches (CompressionRatioEstimator).
             if first_time && let Some(topic) = self.topics.get_mut(&partition.topic) {
                 topic.estimated_ratio = topic.estimated_ratio.updated(batch.compression_ratio);
+                self.last_drained = Some(BatchFill::of(batch, now_ms));
             }
         }
         drained
+    }
+
+    /// The oldest batch that has never been sent, or else the last one that was.
+    pub fn batch_fill(&self, now_ms: i64) -> Option<BatchFill> {
+        let unsent = self.batches.values().find(|batch| !batch.is_closed());
+        unsent.map(|batch| BatchFill::of(batch, now_ms)).or(self.last_drained)
+    }
+
+    pub fn sticky(&self, topic: &str) -> Option<&StickyPartitioner> {
+        Some(&self.topics.get(topic)?.sticky)
     }
 
     /// Re-enqueues a batch for a retry: at the front of its queue, or in sequence order if `in_sequence` is set.

@@ -61,7 +61,7 @@ impl Default for PartitionEntry {
 #[derive(Debug, Clone)]
 pub(super) struct Idempotence {
     pub state: State,
-    id: ProducerIdAndEpoch,
+    pub id: ProducerIdAndEpoch,
     partitions: BTreeMap<TopicPartition, PartitionEntry>,
     /// Partitions with an expired batch that the broker may have written, and the sequence after the last such batch.
     unresolved: BTreeMap<TopicPartition, i32>,

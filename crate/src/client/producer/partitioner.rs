@@ -6,7 +6,11 @@ use crate::node::Rng;
 
 /// The partition for a key. Partitions without a leader count too.
 pub fn partition_for_key(key: &[u8], partition_count: i32) -> i32 {
-    to_positive(murmur2(key)) % partition_count.max(1)
+    key_hash(key) % partition_count.max(1)
+}
+
+pub(crate) fn key_hash(key: &[u8]) -> i32 {
+    to_positive(murmur2(key))
 }
 
 pub(super) fn to_positive(number: i32) -> i32 {
@@ -54,6 +58,11 @@ impl StickyPartitioner {
             Some(partition) => partition,
             None => self.switch(topic, rng),
         }
+    }
+
+    /// The current partition, and the bytes that were appended since it was chosen.
+    pub fn progress(&self) -> Option<(i32, u64)> {
+        Some((self.current?, self.produced_bytes))
     }
 
     fn switch(&mut self, topic: &TopicMetadata, rng: &mut Rng) -> i32 {

@@ -82,13 +82,15 @@ impl Knobs {
         let label = section.optional("label", Section::localized)?;
         let values = read_values(section)?;
         let default = values.first().map(|first| first.value.clone()).unwrap_or_default();
-        let mut knob = Knob { name: name.to_string(), label, values, default, suggested: None };
-        let mut one_of_values = |key| {
-            let Some(node) = section.value(key) else { return Ok(None) };
+        let mut knob = Knob { name: name.to_string(), label, values, default, suggested: Vec::new() };
+        let one_of_values = |node| {
             let value = read_value(source, node)?;
-            check_value(source, &knob, &value, node.span().start).map(|()| Some(value))
+            check_value(source, &knob, &value, node.span().start).map(|()| value)
         };
-        let (default, suggested) = (one_of_values("default")?, one_of_values("suggest")?);
+        let default = section.value("default").map(one_of_values).transpose()?;
+        let nodes = section.value("suggest").into_iter();
+        let nodes = nodes.flat_map(|node| node.get_ref().as_array().map_or(std::slice::from_ref(node), |all| &all[..]));
+        let suggested = nodes.map(one_of_values).collect::<Read<_>>()?;
         knob = Knob { default: default.unwrap_or(knob.default), suggested, ..knob };
         for (value, node) in by_value(section, "labels", &knob)? {
             let label = trimmed(translations(source, message!("file-a-label"), node)?);

@@ -32,7 +32,7 @@ const TABS: [(&str, Tab); 6] = [
 
 const CELLS: [(&str, CellText); 3] = [("value", CellText::Value), ("key", CellText::Key), ("both", CellText::Both)];
 
-const DETAILS: [(&str, Detail); 10] = [
+const DETAILS: [(&str, Detail); 19] = [
     ("positions", Detail::Positions),
     ("committed-offsets", Detail::CommittedOffsets),
     ("high-watermarks", Detail::HighWatermarks),
@@ -43,6 +43,15 @@ const DETAILS: [(&str, Detail); 10] = [
     ("lag-chart", Detail::LagChart),
     ("sequence-numbers", Detail::SequenceNumbers),
     ("quorum", Detail::Quorum),
+    ("partition-numbers", Detail::PartitionNumbers),
+    ("partitioner", Detail::Partitioner),
+    ("batching", Detail::Batching),
+    ("fetch-wait", Detail::FetchWait),
+    ("size-limits", Detail::SizeLimits),
+    ("batch-sizes", Detail::BatchSizes),
+    ("repeated-text", Detail::RepeatedText),
+    ("flushed-offsets", Detail::FlushedOffsets),
+    ("assignor", Detail::Assignor),
 ];
 
 /// The presentation of `experiment`, and the value of `full_size`.
@@ -60,7 +69,10 @@ pub(super) fn read(
     let source = root.source;
     if let Some(mut section) = root.given("lesson", |root, key| root.section(key, "[lesson]")) {
         presentation.view = source.recover(reader.view(&mut section)).flatten().unwrap_or_default();
-        presentation.cells = section.given("cells", |section, key| section.word(key, &CELLS)).unwrap_or_default();
+        if let Some(cells) = section.given("cells", |section, key| section.word(key, &CELLS)) {
+            presentation.cells = cells;
+            presentation.details.0.retain(|detail| *detail != Detail::Keys);
+        }
         let clients = experiment.clients.iter().map(|client| client.name.as_str());
         presentation.clients =
             source.recover(section.names("clients", clients)).flatten().unwrap_or(presentation.clients);

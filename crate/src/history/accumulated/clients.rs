@@ -37,7 +37,7 @@ pub(crate) struct ClientHistory {
     pub is_active: bool,
     pub is_closed: bool,
     pub restarts: u32,
-    /// How many times a real client has retried a record.
+    /// How many times a real client has retried a record, or one of ours a batch.
     pub retries: usize,
     /// The program line that crashed it.
     pub crash_line: Option<u32>,
@@ -273,6 +273,8 @@ impl History {
                 client.error = Some(ErrorCode(*error_code).name());
                 if let Some(batch) = client.batches.get(batch) {
                     self.sends.set_pending_state(&batch.sends, SendState::Buffered);
+                    client.retries += 1;
+                    self.sends.update(&batch.sends, |send| send.last_retry = client.retries);
                 }
             }
             Note::PositionSet { partition, offset } => {

@@ -40,7 +40,7 @@ const DETAILED_RECORDS_MAX: u64 = 2_000;
 const FRAME_FAULT_EVENTS: u64 = 20_000;
 
 /// More than a view shows of a key or value.
-const KEPT_BYTES_MAX: usize = 1_024;
+pub(crate) const KEPT_BYTES_MAX: usize = 1_024;
 
 /// A fold over the events of a run.
 #[derive(Debug, Clone, Default)]

@@ -88,6 +88,8 @@ pub(crate) struct ReplicaHistory {
     pub high_watermark: i64,
     /// What recovery cut from the end of the log at the broker's last start, until the next append.
     pub truncated_bytes: u64,
+    /// Whether it has truncated its log as a follower, until the next append.
+    pub is_truncated: bool,
     end: i64,
     /// The first offset of each leader epoch in the log, ascending. The epoch is `None` for offsets that the replica
     /// skipped, because its leader had deleted or compacted them.
@@ -146,7 +148,7 @@ impl ReplicaHistory {
             self.set_end(offsets.start);
             self.begin_epoch(Some(leader_epoch));
         }
-        (self.end, self.truncated_bytes) = (offsets.end, 0);
+        (self.end, self.truncated_bytes, self.is_truncated) = (offsets.end, 0, false);
     }
 }
 
@@ -275,7 +277,11 @@ impl History {
                 replica.set_end(*log_end);
             }
             Note::CleaningStarted { partition, .. } => self.partitions.get_mut(partition)?.is_compacted = true,
-            Note::Truncated { partition, log_end, .. } => self.replica(partition, node)?.set_end(*log_end),
+            Note::Truncated { partition, from, log_end } => {
+                let replica = self.replica(partition, node)?;
+                replica.is_truncated |= log_end < from;
+                replica.set_end(*log_end);
+            }
             Note::HighWatermark { partition, offset } => self.replica(partition, node)?.high_watermark = *offset,
             _ => {}
         }

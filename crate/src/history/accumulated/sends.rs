@@ -8,6 +8,7 @@ use super::partitions::is_user_topic;
 use super::{History, TAIL_OFFSETS, kept};
 use crate::node::{ObservedRecord, ProducerRecord, TopicPartition};
 use crate::ordered::BTreeMap;
+use crate::record::one_record_size_upper_bound;
 use crate::sim::{ProcessId, WriteId};
 
 /// How many of the newest sends a summarized history keeps, besides the pending ones and those at the end of each log.
@@ -40,6 +41,12 @@ pub(crate) struct Send {
     pub topic: String,
     pub key: Option<Bytes>,
     pub value: Option<Bytes>,
+    /// The size that the producer compares with `max.request.size`.
+    pub bytes: usize,
+    /// Whether the record names its partition.
+    pub has_partition: bool,
+    /// Which of its client's retries was its last, from 1, or else 0.
+    pub last_retry: usize,
     /// The first send with the same topic, key and value. It differs if a scripted program sent the record again, or a real
     /// client retried it in another partition or after its acknowledgement.
     pub original: usize,
@@ -146,6 +153,7 @@ impl Sends {
         let (id, ProducerRecord { topic, key, value, .. }) = (self.count, record);
         let original =
             match_by_value.then(|| *self.originals.entry((value.clone(), key.clone(), topic.clone())).or_insert(id));
+        let headers = record.headers.iter().map(|(key, value)| (key.as_bytes(), value.as_deref()));
         self.count += 1;
         self.recent.push(Arc::new(Send {
             id,
@@ -153,6 +161,9 @@ impl Sends {
             topic: topic.clone(),
             key: kept(key),
             value: kept(value),
+            bytes: one_record_size_upper_bound(key.as_deref(), value.as_deref(), headers),
+            has_partition: record.partition.is_some(),
+            last_retry: 0,
             original: original.unwrap_or(id),
             observed_id: None,
             is_extra_attempt: false,

@@ -5,7 +5,7 @@ use std::ops::Range;
 use super::Observer;
 use crate::experiment::ClientKind;
 use crate::history::accumulated::{Missed, Processed, Received};
-use crate::history::state::GroupView;
+use crate::history::state::{GroupView, MemberView};
 use crate::history::status::Status;
 use crate::node::TopicPartition;
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -31,20 +31,25 @@ impl<'a> Observer<'a> {
         self.group(self.config(client).get("group.id")?)
     }
 
-    /// The partitions that a consumer has assigned itself, or that its coordinator has assigned to it and it has not
-    /// revoked.
-    pub fn assignment(&self, client: usize) -> Vec<TopicPartition> {
-        let Some(history) = self.history.clients.get(client) else { return Vec::new() };
+    /// A consumer that has crashed is a member until its session times out.
+    pub fn member(&self, client: usize) -> Option<&MemberView> {
+        let history = self.history.clients.get(client)?;
         let instance_id = self.config(client).remove("group.instance.id");
         let mut members = self.group_of(client).into_iter().flat_map(|group| &group.members);
         // Two Java programs have the same default `client.id`, by which the history finds a member.
         let lab = self.snapshot.lab;
         let own = lab.consumer_state(client).filter(|_| lab.programs().is_started_by_program(client));
         let member_id = own.map_or_else(|| history.member_id.clone(), |own| own.member_id);
-        let member = members.find(|member| {
+        members.find(|member| {
             member_id.as_ref() == Some(&member.id) || (instance_id.is_some() && member.instance_id == instance_id)
-        });
-        let Some(member) = member else { return history.assigned.clone() };
+        })
+    }
+
+    /// The partitions that a consumer has assigned itself, or that its coordinator has assigned to it and it has not
+    /// revoked.
+    pub fn assignment(&self, client: usize) -> Vec<TopicPartition> {
+        let Some(history) = self.history.clients.get(client) else { return Vec::new() };
+        let Some(member) = self.member(client) else { return history.assigned.clone() };
         member.assignment.iter().filter(|partition| !history.revoked.contains(partition)).cloned().collect()
     }
 

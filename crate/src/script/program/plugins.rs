@@ -41,10 +41,16 @@ impl Key {
     }
 }
 
+impl PartitionerRules {
+    pub(crate) fn rule_for(&self, key: Option<&[u8]>) -> Option<&(Key, To)> {
+        self.rules.iter().find(|(rule, _)| rule.fits(key))
+    }
+}
+
 impl Partitioner for PartitionerRules {
     fn partition(&mut self, record: &ProducerRecord, _: Partitions<'_>) -> i32 {
         let key = record.key.as_deref();
-        match self.rules.iter().find(|(rule, _)| rule.fits(key)) {
+        match self.rule_for(key) {
             Some((_, To::Partition(partition))) => *partition,
             Some((_, To::Hash(over))) => {
                 let count = i32::try_from(over.len()).unwrap_or(i32::MAX);

@@ -15,10 +15,14 @@ use crate::record::payload::{display_text, value_text};
 use crate::sim::{EventKind, WriteId};
 use crate::sorting::SharedSort;
 use crate::view::scene::RecordView;
-use crate::wire::{ApiKey, ErrorCode, tree};
+use crate::wire::messages::end_txn::EndTxnRequest;
+use crate::wire::{ApiKey, ErrorCode, RequestFrame, tree};
 
 /// A message lists its first records, and counts the others.
 const RECORDS_MAX: usize = 3;
+
+/// A frame that takes this long was held, or its receiver was paused.
+const DELAY_US_MIN: i64 = 1_000_000;
 
 /// One frame, or several of the same kind between the same two cards.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -37,6 +41,12 @@ pub struct ShotMessage {
     /// How a share consumer's request acknowledges them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub acknowledgement: Option<String>,
+    /// Of an EndTxn request: whether it commits, and its producer epoch.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) ending: Option<(bool, i16)>,
+    /// How long ago it was sent, if it arrives late.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) delay_us: Option<i64>,
     /// The first error code of a response.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<&'static str>,
@@ -49,7 +59,9 @@ pub struct ShotMessage {
 
 impl ShotMessage {
     fn has_route_of(&self, other: &ShotMessage) -> bool {
-        self.from == other.from && self.to == other.to && self.acknowledgement == other.acknowledgement
+        self.from == other.from
+            && self.to == other.to
+            && (&self.acknowledgement, self.ending) == (&other.acknowledgement, other.ending)
     }
 
     fn add_record(&mut self, record: RecordView) {
@@ -164,6 +176,8 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
         records,
         more_records: 0,
         acknowledgement: shared.as_ref().and_then(ShareRecords::acknowledgement),
+        ending: (api == ApiKey::END_TXN && !is_response).then(|| ending_of(events, frame)).flatten(),
+        delay_us: Some(events.run.at_event(event) - frame.sent).filter(|us| !is_lost && *us >= DELAY_US_MIN),
         error,
         is_lost,
         is_unread: buffered.is_some(),
@@ -239,6 +253,11 @@ fn produced(events: &StepEvents<'_>, frame: &FrameRow) -> Vec<usize> {
     }
     let request = events.story.request_of(frame).and_then(FrameRow::write).and_then(WriteId::of);
     request.map(|write| events.run.frontier_snapshot().history.sends.ids_in(write)).unwrap_or_default()
+}
+
+fn ending_of(events: &StepEvents<'_>, request: &FrameRow) -> Option<(bool, i16)> {
+    let body: EndTxnRequest = RequestFrame::new(events.run.payload(request)?).ok()?.read()?;
+    Some((body.committed, body.producer_epoch))
 }
 
 fn error_of(events: &StepEvents<'_>, response: &FrameRow) -> Option<ErrorCode> {

@@ -168,6 +168,7 @@ fn visible(scene: &Scene) -> Scene {
     for client in &mut scene.clients {
         // The cluster view quotes the program of a consumer that processes records.
         (client.blocked, client.line) = (false, client.line.filter(|_| client.processed.is_some()));
+        client.gauges.iter_mut().for_each(|gauge| gauge.ms = None);
     }
     scene
 }

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::StepEvents;
 use super::changes::{Change, is_fault};
-use crate::experiment::{Client, ClientKind, Role};
+use crate::experiment::{Client, ClientKind, Detail, Role};
 use crate::history::accumulated::Leadership;
 use crate::history::kinds::MarkKind;
 use crate::history::observer::logs::Metadata;
@@ -52,7 +52,7 @@ pub enum WaitKind {
     Delivery,
     /// `send()` blocks.
     Metadata,
-    /// The broker holds a consumer's fetch.
+    /// The broker holds a fetch.
     LongPoll,
     /// The coordinator waits for a member's heartbeat.
     MemberHeartbeat,
@@ -128,6 +128,7 @@ pub(super) fn of(events: &StepEvents<'_>, changes: &[Change], last_decisions: &[
     let found = (decisions.filter_map(|decision| events.wait_for_decision(decision)))
         .chain(events.marks(ordinals.clone()).filter_map(|mark| events.wait_for_mark(mark)))
         .chain(frames.filter_map(|frame| events.wait_for_frame(frame)))
+        .chain(ordinals.clone().filter_map(|ordinal| events.wait_for_proposal(ordinal, last_decisions)))
         .chain(ordinals.clone().filter_map(|ordinal| events.wait_for_retention(ordinal)));
     let shown_us = |wait: &Wait| wait.until_us - wait.from_us.max(first_us);
     let mut found: Vec<Wait> = found.filter(|wait| shown_us(wait) >= WAIT_US_MIN).collect();
@@ -191,6 +192,23 @@ impl StepEvents<'_> {
         Some(limit.wait(WaitKind::BrokerHeartbeat, &name, from_us, decision.at))
     }
 
+    /// A leader requests a smaller ISR, and the step ends before the controller has decided.
+    fn wait_for_proposal(&self, ordinal: u64, last_decisions: &[Decision]) -> Option<Wait> {
+        let removed = self.run.event(ordinal)?.notes().find_map(|note| {
+            let Note::IsrChangeAsked { partition, in_sync_replicas } = note else { return None };
+            let is_same = |of: &ShownPartition| (&of.topic, of.partition) == (&partition.topic, partition.partition);
+            let index = self.story.partitions.iter().position(is_same)?;
+            let before = self.story.decisions.iter().rfind(|of| of.partition == index && of.event < ordinal)?;
+            let is_undecided = self.story.decisions.iter().all(|of| !(ordinal..self.ordinals.end).contains(&of.event))
+                && last_decisions
+                    .iter()
+                    .any(|of| of.partition == index && of.in_sync_replicas == before.in_sync_replicas);
+            before.in_sync_replicas.iter().find(|node| is_undecided && !in_sync_replicas.contains(node))
+        })?;
+        let limit = self.node_limit(Role::Broker, "replica.lag.time.max.ms")?;
+        Some(limit.expired(WaitKind::Follower, &removed.to_string(), self.run.at_event(ordinal)))
+    }
+
     fn wait_for_mark(&self, mark: &MarkRow) -> Option<Wait> {
         let own = self.card(mark.lane)?;
         let expired = |kind, key| Some(self.client_limit(mark.lane, key)?.expired(kind, own, mark.at));
@@ -203,7 +221,9 @@ impl StepEvents<'_> {
             MarkEvent::Failed { record_id, .. } => {
                 let waiting = MarkEvent::WaitingForMetadata { record_id: Some(*record_id) };
                 let blocked = earlier().find(|other| other.what == waiting)?;
-                expired(WaitKind::Metadata, "max.block.ms").filter(|wait| blocked.at >= wait.from_us - WAIT_US_MIN)
+                let limit = self.client_limit(mark.lane, "max.block.ms")?;
+                ((mark.at - blocked.at).abs_diff(limit.us()) <= WAIT_US_MIN.unsigned_abs())
+                    .then(|| limit.expired(WaitKind::Metadata, own, mark.at))
             }
             MarkEvent::Fault { kind: MarkKind::Continued, .. } if !self.is_client(mark.lane) => {
                 self.wait_for_resumed_follower(mark)
@@ -280,7 +300,10 @@ impl StepEvents<'_> {
     fn wait_for_frame(&self, frame: &FrameRow) -> Option<Wait> {
         let is_request = frame.kind == FrameKind::Request;
         let client = if is_request { frame.from } else { frame.to };
-        let name = self.card(client).filter(|_| self.is_client(client) && frame.outcome == DELIVERED)?;
+        if !self.is_client(client) {
+            return self.wait_for_follower_fetch(frame);
+        }
+        let name = self.card(client).filter(|_| frame.outcome == DELIVERED)?;
         match (ApiKey(frame.api_key), is_request) {
             (ApiKey::PRODUCE, true) => {
                 let first = self.story.record(usize::try_from(frame.records.0).ok()?)?;
@@ -313,6 +336,18 @@ impl StepEvents<'_> {
             }
             _ => None,
         }
+    }
+
+    /// A response that the leader has held, and that moves the follower's high watermark.
+    fn wait_for_follower_fetch(&self, frame: &FrameRow) -> Option<Wait> {
+        let is_shown = self.presentation.shows(Detail::FetchWait) && frame.kind == FrameKind::Response;
+        let arrival = frame.delivered_in().filter(|_| is_shown && ApiKey(frame.api_key) == ApiKey::FETCH)?;
+        self.run
+            .event(arrival)?
+            .notes()
+            .find(|note| matches!(note, Note::HighWatermark { partition, .. } if self.draws(&partition.topic)))?;
+        let limit = self.node_limit(Role::Broker, "replica.fetch.wait.max.ms")?;
+        Some(limit.wait(WaitKind::LongPoll, self.card(frame.to)?, self.story.request_of(frame)?.end, frame.sent))
     }
 
     fn wait_for_retention(&self, ordinal: u64) -> Option<Wait> {

@@ -10,7 +10,7 @@ use crate::node::TopicPartition;
 use crate::script::expression::{Argument, FileObservation, Value};
 
 /// The files of the leader, or of this broker.
-fn directory(observer: &Observer<'_>, partition: &TopicPartition, broker: Option<i32>) -> Option<Directory> {
+pub(crate) fn directory(observer: &Observer<'_>, partition: &TopicPartition, broker: Option<i32>) -> Option<Directory> {
     let node = broker.or_else(|| Some(observer.logs().partitions.get(partition)?.reference().node))?;
     replica::read(observer.snapshot.lab, node, &log_directory_name(&partition.topic, partition.partition))
 }
@@ -71,7 +71,7 @@ fn stored_offsets(segment: &File) -> Vec<i64> {
 }
 
 /// The first offset that a power cut would lose, or the log's end.
-fn flushed_offset(directory: &Directory) -> Option<i64> {
+pub(crate) fn flushed_offset(directory: &Directory) -> Option<i64> {
     let mut end = None;
     for segment in directory.segments() {
         end = Some(segment.info.base_offset);

@@ -3,12 +3,12 @@
 use bytes::Bytes;
 use serde::Serialize;
 
-use super::{Directory, File, FileInfo, FileKind};
+use super::{Directory, File, FileInfo, FileKind, js_safe};
 use crate::broker::Server;
 use crate::config::topic_key;
 use crate::disk::{Disk, FileId, MemoryDisk};
 use crate::history::run::Snapshot;
-use crate::history::state::servers;
+use crate::history::state::{node_of, servers};
 use crate::lab::Lab;
 use crate::log::parse_log_directory_name;
 use crate::node::TopicPartition;
@@ -31,6 +31,21 @@ pub struct ReplicaDirectory {
     pub is_compacted: bool,
     /// What recovery has cut from the end of the log, unless a batch was appended since.
     pub truncated_bytes: u64,
+    /// `None` while the node is down.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) limits: Option<SegmentLimits>,
+}
+
+/// The topic's settings that end a segment, and the time on the broker's clock.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct SegmentLimits {
+    now_ms: i64,
+    segment_bytes: i64,
+    segment_ms: i64,
+    /// Negative if segments are not deleted by age.
+    retention_ms: i64,
 }
 
 /// By node, then by name. Includes internal topics and the metadata log.
@@ -38,16 +53,25 @@ pub(crate) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
     let mut replicas = Vec::new();
     for (node, server) in servers(snapshot.lab) {
         let disk = readable(server);
+        let lane = snapshot.story.lanes.iter().find(|lane| node_of(snapshot.lab, lane.process) == Some(node));
+        let now_ms = lane.map(|lane| js_safe(snapshot.lab.world().clock(lane.process).wall_ms));
         for name in log_dirs(server).flat_map(|log_dir| disk.list(log_dir).unwrap_or_default()) {
             let Some((topic, partition)) = parse_log_directory_name(&name) else { continue };
             let ends = server.partition_ends(topic, partition);
             let is_leader = ends.is_some_and(|ends| ends.registration.leader == node);
             let configs = server.metadata().map(|image| image.topic_configs(topic, server.config()));
-            let policies = configs.map(|configs| configs.get(topic_key!("cleanup.policy" as Vec<String>)));
+            let policies = configs.as_ref().map(|configs| configs.get(topic_key!("cleanup.policy" as Vec<String>)));
             let is_compacted = policies.iter().flatten().any(|policy| policy == "compact");
             let history = snapshot.history.partitions.get(&TopicPartition { topic: topic.to_owned(), partition });
             let truncated_bytes = history.and_then(|of| of.replicas.get(&node)).map_or(0, |of| of.truncated_bytes);
-            replicas.push(ReplicaDirectory { node, name, is_leader, is_compacted, truncated_bytes });
+            let deletes = policies.iter().flatten().any(|policy| policy == "delete");
+            let limits = configs.zip(now_ms).map(|(configs, now_ms)| SegmentLimits {
+                now_ms,
+                segment_bytes: configs.resolve().segment_bytes.into(),
+                segment_ms: js_safe(configs.get(topic_key!("segment.ms" as i64))),
+                retention_ms: if deletes { js_safe(configs.get(topic_key!("retention.ms" as i64))) } else { -1 },
+            });
+            replicas.push(ReplicaDirectory { node, name, is_leader, is_compacted, truncated_bytes, limits });
         }
     }
     replicas

@@ -1,9 +1,11 @@
 //! The clients of a scene, with the records that each has sent, received and processed.
 
-use super::TopicFilter;
+use std::cmp::Reverse;
+
 use super::elision::{Interest, elide, narrower, shared_mark};
 use super::types::{ClientView, ListItem, NetworkFault, NetworkView, RecordList, RecordView, SceneOptions, ThreadView};
-use crate::experiment::ClientKind;
+use super::{TopicFilter, gauges, key_paths};
+use crate::experiment::{ClientKind, Detail, Presentation};
 use crate::history::accumulated::{ClientHistory, OlderRecords, Processed, Received, Send, SendState, Sender, acks};
 use crate::history::observer::Observer;
 use crate::history::observer::consumption::Consumed;
@@ -16,6 +18,7 @@ use crate::ordered::BTreeMap;
 use crate::record::payload::{display_text, value_text};
 use crate::runner::Thread;
 use crate::sim::WriteId;
+use crate::sorting::SharedSort;
 use crate::wire::ApiKey;
 
 /// What fits on a card: this many worker threads, each on one line.
@@ -25,6 +28,7 @@ const THREAD_LIMITS: ListLimits = ListLimits { chips: 3, is_narrowable: false, o
 pub(super) fn client(
     observer: &Observer<'_>,
     index: usize,
+    presentation: &Presentation,
     is_drawn: TopicFilter<'_>,
     options: &SceneOptions,
 ) -> Option<ClientView> {
@@ -38,7 +42,12 @@ pub(super) fn client(
     let is_running = status == Status::Running;
     let card = Card { observer, sender: Sender::Client(index), history, is_drawn, options };
     let lane = observer.snapshot.story.lanes.iter().position(|lane| lane.client == Some(index));
+    let shows_id = presentation.shows(Detail::SequenceNumbers)
+        || presentation.shows(Detail::Epochs)
+            && config.contains_key("transactional.id")
+            && !observer.snapshot.is_live();
     Some(ClientView {
+        producer_id_and_epoch: lab.running_client(index).filter(|_| shows_id).and_then(|of| of.producer_id_and_epoch()),
         status,
         line: if status == Status::Crashed && owner == index {
             history.crash_line
@@ -49,6 +58,12 @@ pub(super) fn client(
         owner: lab.experiment().clients.get(owner).filter(|_| owner != index).map(|owner| owner.name.clone()),
         acks: acks.map(str::to_string),
         group: config.get("group.id").cloned(),
+        is_member: match observer.group_of(index) {
+            Some(_) => observer.member(index).is_some(),
+            None => history.member_id.is_some() && status != Status::Closed,
+        },
+        gauges: gauges::of(observer, index, presentation),
+        key_paths: if presentation.shows(Detail::Partitioner) { key_paths::of(observer, index) } else { Vec::new() },
         transactional_id: config.get("transactional.id").cloned(),
         read_committed: config.get("isolation.level").is_some_and(|level| level == "read_committed"),
         processed: observer.consumed(index).map(|mut records| {
@@ -104,7 +119,11 @@ impl Card<'_, '_> {
             owner: None,
             acks: None,
             group: None,
+            is_member: false,
+            gauges: Vec::new(),
+            key_paths: Vec::new(),
             transactional_id: None,
+            producer_id_and_epoch: None,
             read_committed: false,
             buffered: sends(&[SendState::Buffered], |_| 0),
             in_flight: sends(&[SendState::InFlight], |_| 0),
@@ -122,7 +141,7 @@ impl Card<'_, '_> {
     }
 }
 
-fn is_blocked(observer: &Observer<'_>, client: usize) -> bool {
+pub(super) fn is_blocked(observer: &Observer<'_>, client: usize) -> bool {
     let ordinal = observer.snapshot.ordinal;
     let calls = observer.snapshot.story.calls.get(&client).map_or(&[][..], Vec::as_slice);
     let last = calls[..calls.partition_point(|(called, _)| *called < ordinal)].last();
@@ -175,7 +194,15 @@ fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, limits: Lis
         Presence::Absent | Presence::Deleted => None,
     };
     let sends = observer.history.sends.recent().iter().filter(|send| !send.is_extra_attempt && is_listed(send));
-    let records: Vec<_> = sends.map(|send| (send, mark(send))).collect();
+    let mut records: Vec<_> = sends.map(|send| (send, mark(send))).collect();
+    // Without sequence numbers, a failed batch returns to the front of its queue.
+    if let Some((first, _)) = records.first()
+        && matches!(first.state, SendState::Buffered | SendState::InFlight)
+        && let Some(Sender::Client(client)) = first.sender
+        && observer.snapshot.lab.running_client(client).is_some_and(|of| of.producer_id_and_epoch().is_none())
+    {
+        records.shared_sort_by_key(|(send, _)| Reverse(send.last_retry));
+    }
     list(&records, limits, |send| RecordView {
         record: Some(send.id),
         key: send.key.as_deref().map(display_text),

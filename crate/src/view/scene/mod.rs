@@ -2,6 +2,8 @@
 
 mod clients;
 mod elision;
+mod gauges;
+mod key_paths;
 mod partitions;
 mod quorum;
 mod real_clients;
@@ -53,7 +55,7 @@ impl Snapshot<'_> {
                 .all(&names, &is_drawn),
             clients: clients
                 .into_iter()
-                .filter_map(|client| clients::client(&observer, client, &is_on_cards, options))
+                .filter_map(|client| clients::client(&observer, client, presentation, &is_on_cards, options))
                 .chain(real_clients::cards(&observer, &is_on_cards, options))
                 .chain(shares::tool_cards(&observer, options))
                 .filter(|card| options.has_card(&card.name))

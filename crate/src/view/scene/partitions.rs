@@ -20,6 +20,7 @@ use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
 use crate::record::payload::{display_text, value_text};
 use crate::record::{Batch, add_to_sequence};
+use crate::view::files::narration::{directory, flushed_offset};
 
 /// The decoded records of each batch that has a cell, by leader epoch and base offset. Replicas share them.
 type DecodedBatches = BTreeMap<(i32, i64), Vec<Decoded>>;
@@ -110,9 +111,13 @@ impl Partitions<'_, '_> {
         let mut decoded = DecodedBatches::new();
         let replicas = log.replicas.iter().zip(&entries);
         let mut replicas: Vec<_> =
-            replicas.map(|(log, entries)| replica(name, log, entries, &columns, &mut decoded)).collect();
+            replicas.map(|(log, entries)| replica(name, log, history, entries, &columns, &mut decoded)).collect();
         if let Some(reference) = replicas.iter_mut().find(|replica| replica.node == log.reference().node) {
             self.mark_missed(name, reference, &columns, missed);
+        }
+        for view in replicas.iter_mut().filter(|_| self.presentation.shows(Detail::FlushedOffsets)) {
+            let directory = directory(observer, name, Some(view.node));
+            view.flushed_offset = directory.as_ref().and_then(flushed_offset);
         }
         let leadership = log.metadata.leadership.clone();
         let (adding, removing) = (log.metadata.adding.clone(), log.metadata.removing.clone());
@@ -191,6 +196,7 @@ fn columns(all: Range<i64>, width: usize, interest: &Interest) -> Vec<Range<i64>
 fn replica(
     name: &TopicPartition,
     log: &ReplicaLog,
+    history: &PartitionHistory,
     entries: &[Entry],
     columns: &[Range<i64>],
     decoded: &mut DecodedBatches,
@@ -212,7 +218,8 @@ fn replica(
     });
     let (cells, gap_marks) = contents.unzip();
     let ReplicaLog { node, start: log_start, end: log_end, high_watermark, .. } = *log;
-    ReplicaView { node, log_start, log_end, high_watermark, cells, gap_marks }
+    let is_truncated = history.replicas.get(&node).is_some_and(|replica| replica.is_truncated);
+    ReplicaView { node, log_start, log_end, high_watermark, is_truncated, flushed_offset: None, cells, gap_marks }
 }
 
 fn cell(name: &TopicPartition, entry: &Entry, batch: &Batch<Bytes>, decoded: &mut DecodedBatches) -> RecordView {

@@ -40,6 +40,10 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
                 status: if is_connected { Status::Running } else { Status::Closed },
                 acks: client.acks.map(|acks| if acks < 0 { "all".to_owned() } else { acks.to_string() }),
                 group: client.group.clone(),
+                is_member: match client.group.as_ref().and_then(|id| observer.group(id)) {
+                    Some(group) => group.members.iter().any(|member| client.member_id.as_ref() == Some(&member.id)),
+                    None => client.member_id.is_some() && is_connected,
+                },
                 transactional_id: client.transactional_id.clone(),
                 read_committed: client.is_read_committed,
                 assignment: client.assignment.iter().filter(|_| is_connected).cloned().collect(),

@@ -7,6 +7,7 @@ use super::types::{ClientView, SceneOptions};
 use crate::experiment::ClientKind;
 use crate::history::accumulated::{ClientHistory, Sender};
 use crate::history::observer::Observer;
+use crate::history::state::servers;
 use crate::history::status::Status;
 use crate::history::story::{Lane, real_member, since};
 use crate::node::{RecordState, TopicPartition};
@@ -19,6 +20,9 @@ use crate::node::{RecordState, TopicPartition};
 pub struct ShareView {
     pub group: String,
     pub start_offset: i64,
+    /// `None` while all nodes are down.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) delivery_count_limit: Option<i16>,
     /// Ascending, and independent of the columns. Without the offsets before the group's first, and a long run's oldest.
     pub ranges: Vec<ShareRange>,
 }
@@ -68,7 +72,15 @@ pub(super) fn of_partition(observer: &Observer<'_>, name: &TopicPartition, high_
             delivery_count: of.delivery_count,
             lock: of.lock.map(lock),
         });
-        ShareView { group: share.group.clone(), start_offset: share.start_offset, ranges: ranges.collect() }
+        let delivery_count_limit = servers(lab).find_map(|(_, server)| {
+            Some(server.metadata()?.group_configs(&share.group, server.config()).share().delivery_count_limit)
+        });
+        ShareView {
+            delivery_count_limit,
+            group: share.group.clone(),
+            start_offset: share.start_offset,
+            ranges: ranges.collect(),
+        }
     });
     views.collect()
 }
@@ -96,6 +108,7 @@ pub(super) fn tool_cards(observer: &Observer<'_>, options: &SceneOptions) -> Vec
             cards.push(ClientView {
                 status: Status::Running,
                 group: Some(group.id.clone()),
+                is_member: true,
                 assignment: member.assignment.clone(),
                 ..card
             });

@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::gauges::Gauge;
+use super::key_paths::KeyPath;
 use super::quorum::VoterView;
 use super::shares::ShareView;
 use crate::experiment::{ClientKind, Text};
@@ -272,6 +274,13 @@ pub struct ReplicaView {
     pub log_start: i64,
     pub log_end: i64,
     pub high_watermark: i64,
+    /// Whether it has deleted records from its end as a follower, and appended none since.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    pub(crate) is_truncated: bool,
+    /// The first offset that a power cut would lose, if the lesson shows it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) flushed_offset: Option<i64>,
     /// Parallel to the columns. `None` for a gap, or an offset that this replica lacks.
     pub cells: Vec<Option<RecordView>>,
     /// Parallel to the columns: the mark that all of this replica's records in a gap share.
@@ -380,8 +389,13 @@ pub struct ClientView {
     pub acks: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
+    /// Of `group`. While the coordinator is down, a client that has joined and not closed counts as one.
+    pub(crate) is_member: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub transactional_id: Option<String>,
+    /// If the lesson shows sequence numbers, or the epochs of a transactional producer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) producer_id_and_epoch: Option<(i64, i16)>,
     pub read_committed: bool,
     /// Each send to a drawn topic is in exactly one of this list and the next three.
     pub buffered: RecordList,
@@ -398,6 +412,13 @@ pub struct ClientView {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) threads: Vec<ThreadView>,
+    /// Empty unless the lesson shows them; likewise `key_paths`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    pub(crate) gauges: Vec<Gauge>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    pub(crate) key_paths: Vec<KeyPath>,
     pub assignment: Vec<TopicPartition>,
     pub uncommitted_rows: Vec<RowView>,
     /// The last exception or retried error, until the next success.

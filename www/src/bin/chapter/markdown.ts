@@ -163,7 +163,7 @@ export class MarkdownFile {
       this.report(line, say.unknownAttribute(name, hint(name, [...ATTRIBUTES, ...COMMAND_ATTRIBUTES])));
     const wrapper = localName === "step-command" ? "<step-command>" : names.find((name) => AROUND_CODE.includes(name));
     if ((wrapper || localName === "step-lab") && !element.sourceCodeLocation?.endTag)
-      this.report(line, say.unclosed(localName));
+      this.report(line, (element.parentNode?.nodeName === "p" ? say.inParagraph : say.unclosed)(localName));
     else if (wrapper && !hasCode) this.report(line, say.noCode(wrapper));
   }
 }

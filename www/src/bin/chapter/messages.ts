@@ -8,6 +8,8 @@ const en = {
   unknownAttribute: (name: string, hint: string) => `unknown attribute ${name}${hint}`,
   noCode: (markup: string) => `${markup} has no code block inside it`,
   unclosed: (tag: string) => `<${tag}> is not closed: add </${tag}> on a line of its own, after a blank line`,
+  inParagraph: (tag: string) =>
+    `<${tag}> ends with its paragraph: put it and </${tag}> on lines of their own, between blank lines`,
   notLocal: (src: string) => `src="${src}" is a URL: name a file of your site`,
   unused: {
     setup: "no block that can run follows this set-up",
@@ -44,6 +46,7 @@ const zh: typeof en = {
   unknownAttribute: (name, hint) => `未知的属性 ${name}${hint}`,
   noCode: (markup) => `${markup} 里面没有代码块`,
   unclosed: (tag) => `<${tag}> 没有闭合：请空一行，再单独写一行 </${tag}>`,
+  inParagraph: (tag) => `<${tag}> 随所在段落一起结束了：请让它和 </${tag}> 各占一行，前后都留空行`,
   notLocal: (src) => `src="${src}" 是 URL：请改用站点内的文件`,
   unused: {
     setup: "这段准备命令后面没有可以运行的代码块",

@@ -10,6 +10,7 @@ import { clientListings } from "../../chapter/listings.js";
 import type { Language } from "../../messages/language.js";
 import { UsageError, asUsage } from "../command.js";
 import { fileAt, isChapter } from "../experiment-file.js";
+import { printable } from "../output.js";
 import { Clusters } from "./clusters.js";
 import { MarkdownFile, lineOf } from "./markdown.js";
 import { chapterMessages } from "./messages.js";
@@ -24,6 +25,7 @@ export async function withJavaFiles(
   const [path = "", experiment = ""] = [args[index], args[index - 1]];
   if (/^(-|run$|$)/.test(experiment)) throw new UsageError(say.experimentFirst(path));
   const file = new MarkdownFile(path, language);
+  if (file.mistakes.length > 0) throw new UsageError(printable(file.mistakes.join("\n")));
   const chapter = readChapter(file.parts, "");
   const clusters = new Clusters(file, chapter, language);
   const isForExperiment = (block: Block): boolean => {

@@ -1,14 +1,17 @@
 // A lesson's bars. Those with the same unit share a scale.
 
-import { css, html, type TemplateResult } from "lit";
+import { css, html, nothing, type TemplateResult } from "lit";
 
-import type { Reading, Scene } from "../../engine/index.js";
+import type { LessonInfo, Reading, Scene } from "../../engine/index.js";
 import { valueText } from "../../lab/counters.js";
+import { clusterMessages } from "../../messages/cluster.js";
 import type { Language } from "../../messages/language.js";
+import { repeatedText } from "./repeated-text.js";
 
 const amount = ({ value }: Reading): number => (typeof value === "number" ? Math.max(0, value) : 0);
 
-export function chartView({ bars }: Scene, language: Language): TemplateResult {
+export function chartView(scene: Scene, { details }: LessonInfo, language: Language): TemplateResult {
+  const { bars } = scene;
   const row = (bar: Reading): TemplateResult => {
     const most = Math.max(1, ...bars.filter(({ unit }) => unit === bar.unit).map(amount));
     return html`<dt>${bar.label[language]}</dt>
@@ -20,12 +23,16 @@ export function chartView({ bars }: Scene, language: Language): TemplateResult {
       </dd>
       <dd><b>${valueText(bar.value)}</b> ${bar.value === undefined ? "" : bar.unit}</dd>`;
   };
-  return html`<div class="chart" tabindex="0"><dl>${bars.map(row)}</dl></div>`;
+  return html`<div class="chart" tabindex="0">
+    ${details.includes("repeated-text") ? repeatedText(scene, clusterMessages[language]) : nothing}
+    <dl>${bars.map(row)}</dl>
+  </div>`;
 }
 
 export const chartStyles = css`
   .chart {
     display: flex;
+    flex-direction: column;
     height: 100%;
     padding: 12px 18px;
     overflow: auto;
@@ -33,11 +40,35 @@ export const chartStyles = css`
   }
   .chart dl {
     display: grid;
-    flex: 1;
     grid-template-columns: fit-content(38%) 1fr auto;
     align-items: center;
     gap: 12px;
     margin: auto 0;
+  }
+  .repeated-text {
+    display: flex;
+    flex: none;
+    justify-content: center;
+    gap: 14px;
+    min-height: 72px;
+    font-size: 12.5px;
+  }
+  .repeated-text p {
+    display: grid;
+    align-content: center;
+    margin: 0;
+  }
+  .repeated-text p:first-child {
+    flex: none;
+    max-width: 60%;
+    overflow-wrap: anywhere;
+  }
+  .repeated-text mark {
+    background: var(--_mark);
+    color: inherit;
+  }
+  .repeated-text + dl {
+    row-gap: 6px;
   }
   .chart dt {
     text-align: end;

@@ -5,17 +5,8 @@ import { html, nothing, type TemplateResult } from "lit";
 import type { NodeView, PartitionView, ReplicaView, TransactionView } from "../../engine/index.js";
 import { icon } from "../../lab/icons.js";
 import { shortName, shortNamesIn } from "../../short-name.js";
-import {
-  cardAction,
-  cardHeader,
-  cutPill,
-  isNodeCut,
-  memberTone,
-  pill,
-  statusPill,
-  troubleOf,
-  type Tone,
-} from "./card.js";
+import { cardAction, cardHeader, cutPill, isCut, memberTone, pill, statusPill, troubleOf, type Tone } from "./card.js";
+import { hasQuorum, placeholder } from "./cards.js";
 import type { Picture } from "./cluster-view.js";
 import { partitionName, partitionNames } from "./labels.js";
 import { isTile } from "./layout.js";
@@ -43,17 +34,18 @@ const TRANSACTION_TONES: Partial<Record<string, Tone>> = {
 };
 
 export function brokers(picture: Picture): TemplateResult {
-  const { nodes, transactions } = picture.scene;
-  const hasQuorum = nodes.filter(({ controller }) => controller).length > 1;
-  // A healthy dedicated controller is no part of most lessons.
-  const controllers = nodes.filter(
-    ({ broker, status }) => !broker && (hasQuorum || picture.live || status !== "running"),
-  );
+  const { scene, layout, details } = picture;
+  const lines = layout.tiles || !details.includes("isr") ? [] : summaries(picture);
   return html`
-    ${picture.layout.tiles || !picture.details.includes("isr") ? nothing : summaries(picture)}
-    ${nodes.filter(({ broker }) => broker).map((node) => nodeCard(node, hasQuorum, picture))}
-    ${controllers.map((node) => nodeCard(node, hasQuorum, picture))}
-    ${transactions.map((transaction) => transactionCard(transaction, picture))}
+    ${lines.length > 0 ? html`<div class="summaries" data-part="summaries">${lines}</div>` : nothing}
+    ${layout.cards.nodes.map((id) => {
+      const node = scene.nodes.find((node) => node.id === id);
+      return node ? nodeCard(node, picture) : placeholder(shape.card(id));
+    })}
+    ${layout.cards.transactions.map((id) => {
+      const transaction = scene.transactions.find((transaction) => transaction.id === id);
+      return transaction ? transactionCard(transaction, picture) : placeholder(`transaction ${id}`);
+    })}
   `;
 }
 
@@ -61,10 +53,7 @@ function summaries(picture: Picture): TemplateResult[] {
   const lines = new Map<unknown, [PartitionView, ...PartitionView[]]>();
   for (const partition of picture.scene.partitions.filter(({ replicas }) => replicas.length > 1)) {
     const { isr, elr, leader, leaderEpoch, minIsr } = partition;
-    const key =
-      picture.layout.followerTiles || picture.scene.clients.some(({ real }) => real)
-        ? [isr, elr, leader === undefined, leaderEpoch, minIsr].join(";")
-        : partition;
+    const key = picture.live ? [isr.toSorted(), elr, leader === undefined, leaderEpoch, minIsr].join(";") : partition;
     lines.set(key, [...(lines.get(key) ?? []), partition]);
   }
   return [...lines.values()].map((partitions) => summary(partitionNames(partitions), partitions[0], picture));
@@ -80,7 +69,7 @@ function summary(names: string, partition: PartitionView, { text, details }: Pic
     >
     ${elr.length > 0 ? html`<span title=${text.terms.elr}>ELR [${elr.join(", ")}]</span>` : nothing}
     ${details.includes("epochs") ? html`<span title=${text.terms.leaderEpoch}>${text.leaderEpoch(leaderEpoch)}</span>` : nothing}
-    ${minIsr > 1 ? html`<span>min ISR ${minIsr}</span>` : nothing}
+    ${minIsr > 1 || elr.length > 0 ? html`<span>min ISR ${minIsr}</span>` : nothing}
   </p>`;
 }
 
@@ -97,33 +86,35 @@ function roleOf(
   return troubleOf(status) === "down" ? undefined : "outOfSync";
 }
 
-function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): TemplateResult {
+function nodeCard(node: NodeView, picture: Picture): TemplateResult {
   const { scene, layout, text } = picture;
   const logs = scene.partitions.flatMap((partition) => {
     const replica = partition.replicas.find((candidate) => candidate.node === node.id);
     return replica ? [{ partition, replica, role: roleOf(partition, node) }] : [];
   });
   const tiled = logs.filter(({ partition, replica }) => isTile(partition, replica, layout));
-  const only = layout.nameWidth === 0 ? logs[0] : undefined;
+  const only = layout.names === "none" ? logs[0] : undefined;
   const name = node.broker ? text.broker(node.id) : text.controller(node.id);
   const pills = html`
     ${layout.tiles ? html`<span class="note">${onlyTopic(picture)}</span>` : nothing}
-    ${only?.partition.replicas.length === 1 ? html`<span class="note">${partitionName(only.partition)}</span>` : nothing}
+    ${only?.partition.replicas.length === 1 ? html`<span class="note">${picture.details.includes("partition-numbers") ? partitionName(only.partition) : only.partition.topic}</span>` : nothing}
     ${scene.partitions.length === 0 ? html`<span class="note">${text.noTopics}</span>` : nothing}
     ${only?.role ? pill(text.roles[only.role], ROLE_TONES[only.role]) : nothing} ${statusPill(node.status, picture)}
     ${node.recoveredFrom && node.status === "running" ? pill(text.recovered(node.recoveredFrom), "plain") : nothing}
-    ${hasQuorum && node.activeController ? pill(text.activeController, scene.voters ? "violet" : "plain") : nothing}
+    ${only?.replica.isTruncated ? pill(text.truncatedTo(only.replica.logEnd), "warn") : nothing}
+    ${hasQuorum(scene) && node.activeController ? pill(text.activeController, scene.voters ? "violet" : "plain") : nothing}
     ${voterPill(node, picture)} ${cutPill(String(node.id), picture)} ${metadataLog(node, picture)}
   `;
   const action = cardAction(String(node.id), picture);
   return html`<div
     class="card broker ${troubleOf(node.status)} ${only?.role === "leader" ? "leads" : ""}"
     data-shape=${shape.card(node.id)}
+    data-part=${shape.card(node.id)}
     title=${action.title}
     @click=${action.click}
   >
     ${action.mark}
-    ${isNodeCut(String(node.id), picture) ? html`<span class="wire broken">${icon("close")}</span>` : nothing}
+    ${isCut(String(node.id), picture) ? html`<span class="wire broken">${icon("close")}</span>` : nothing}
     ${cardHeader("broker", name, pills, { node: node.id }, picture)} ${expiringSession(node, picture)}
     ${logs.filter((log) => !tiled.includes(log)).map(({ partition, replica, role }) => (only ? logStrip(partition, replica, picture) : namedLog(partition, replica, role, picture)))}
     ${
@@ -184,7 +175,7 @@ function tile(
   </span>`;
 }
 
-/** Below the name stands the replica's role or, without replication, the group members that own the partition. */
+/** Below the name stands the replica's role. Without replication, the log has the colour of its only reader. */
 function namedLog(
   partition: PartitionView,
   replica: ReplicaView,
@@ -195,13 +186,13 @@ function namedLog(
   const name = partitionName(partition);
   const owners = readersOf(partition, scene);
   const owner = partition.replicas.length === 1 ? owners[0] : undefined;
-  let note = role ? text.roles[role] : owner && `→ ${owners.map((member) => picture.labelOf(member.name)).join(", ")}`;
+  let note = role && text.roles[role];
   let tone = role ? ROLE_TONES[role] : owner && owners.length === 1 ? memberTone(owner, scene) : undefined;
   if (!role && pausedAt(partition, scene) !== undefined) [note, tone] = [text.noReader, "bad"];
   // Where no record is sent, the assignment is all there is to see.
   const isTinted =
     owner && !picture.live && scene.totals.sent === 0 && scene.clients.every((client) => client.role === "consumer");
-  return html`<div class="log ${tone ?? ""} ${isTinted ? "tinted" : ""}">
+  return html`<div class="log ${picture.layout.names} ${tone ?? ""} ${isTinted ? "tinted" : ""}">
     <div class="log-name ${note ? "with-note" : ""}" title=${name}>
       <span>${shortName(name, NAME_END_CHARACTERS)}</span>
       ${note ? html`<small title=${note}>${note}</small>` : nothing}
@@ -214,7 +205,7 @@ function transactionCard(
   { id, state, producerId, producerEpoch }: TransactionView,
   { text, details }: Picture,
 ): TemplateResult {
-  return html`<div class="card transaction">
+  return html`<div class="card transaction" data-part="transaction ${id}">
     <header>
       <h3>${text.transaction(shortNamesIn(id))}</h3>
       ${pill(state, TRANSACTION_TONES[state] ?? "plain")}

@@ -3,7 +3,7 @@
 import { html, nothing, type TemplateResult } from "lit";
 
 import { fixSpacing, labelWithName } from "../../client-labels.js";
-import type { ClientView, Scene, Status, Target } from "../../engine/index.js";
+import type { ClientView, PartitionView, Scene, Status, Target } from "../../engine/index.js";
 import { command, opens } from "../../lab/commands.js";
 import { icon } from "../../lab/icons.js";
 import { shortNamesIn } from "../../short-name.js";
@@ -32,6 +32,9 @@ export function troubleOf(status: Status): "down" | "stalled" | "" {
   return status === "running" || status === "idle" || status === "closed" ? "" : "down";
 }
 
+export const hasLeader = ({ leader }: PartitionView, { nodes }: Scene): boolean =>
+  nodes.some(({ id, status }) => id === leader && troubleOf(status) !== "down");
+
 export function statusPill(status: Status, { text }: Picture): TemplateResult | typeof nothing {
   const trouble = troubleOf(status);
   return trouble ? pill(text.status[status], trouble === "down" ? "bad" : "warn") : nothing;
@@ -45,37 +48,25 @@ function cutPeers(name: string, { scene }: Picture): string[] {
 
 const isClient = (name: string, { scene }: Picture): boolean => scene.clients.some((client) => client.name === name);
 
-/** Whether a client has no link to any broker. Its own arrow then shows the cut, and otherwise the brokers do. */
-export function isCutFromAll(name: string, picture: Picture): boolean {
-  const peers = cutPeers(name, picture);
-  return (
-    isClient(name, picture) && picture.scene.nodes.every(({ id, broker }) => !broker || peers.includes(String(id)))
-  );
-}
-
-/** A cut is marked at the end that has lost more links, such as an isolated broker, or else at both. */
+/** A cut is marked at one end: the one that has lost more links, such as an isolated broker, or else at a client. */
 function markedPeers(name: string, picture: Picture): string[] {
-  const peers = cutPeers(name, picture);
-  return peers.filter((peer) => cutPeers(peer, picture).length <= peers.length);
+  const weight = (end: string): number => 2 * cutPeers(end, picture).length + Number(isClient(end, picture));
+  return cutPeers(name, picture).filter((peer) => (weight(name) - weight(peer) || peer.localeCompare(name)) > 0);
 }
 
-/** Whether a node's card has a cross. */
-export function isNodeCut(name: string, picture: Picture): boolean {
-  const marked = markedPeers(name, picture);
-  return cutPeers(name, picture).some((peer) =>
-    isClient(peer, picture) ? !isCutFromAll(peer, picture) : marked.includes(peer),
-  );
-}
+/** Whether its card has a cross. */
+export const isCut = (name: string, picture: Picture): boolean => markedPeers(name, picture).length > 0;
 
 export function cutPill(name: string, picture: Picture): TemplateResult | typeof nothing {
-  const peers = markedPeers(name, picture);
+  if (!isCut(name, picture)) return nothing;
+  const [peers, all] = [markedPeers(name, picture), cutPeers(name, picture)];
   const { nodes, clients } = picture.scene;
   const cards = [...nodes.map(({ id }) => String(id)), ...clients.map((client) => client.name)];
-  if (peers.length > 1 && cards.every((card) => card === name || peers.includes(card)))
+  if (all.length > 1 && cards.every((card) => card === name || all.includes(card)))
     return pill(picture.text.isolated, "bad");
   const [broker] = nodes.filter(({ id, broker }) => broker && peers.join() === String(id));
   const names = broker ? picture.text.broker(broker.id) : peers.map(picture.labelOf).join(", ");
-  return peers.length > 0 ? pill(fixSpacing(picture.text.cutOff(names)), "bad") : nothing;
+  return pill(fixSpacing(picture.text.cutOff(names)), "bad");
 }
 
 /** Whose card it is. */

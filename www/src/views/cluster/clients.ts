@@ -1,16 +1,18 @@
-// The sides of the cluster view: producers, consumers in their groups, and the application's database.
+// The card of a producer or a consumer.
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { ClientView, GroupView, RecordList, RecordView, RowView } from "../../engine/index.js";
+import type { ClientView, RecordList, RecordView } from "../../engine/index.js";
 import { opens } from "../../lab/commands.js";
 import { icon } from "../../lab/icons.js";
 import type { ShareMessages } from "../../messages/shares.js";
-import { shortName, shortNamesIn } from "../../short-name.js";
-import { cardAction, cardHeader, cutPill, isCutFromAll, memberTone, pill, statusPill, troubleOf } from "./card.js";
+import { shortNamesIn } from "../../short-name.js";
+import { cardAction, cardHeader, cutPill, hasLeader, isCut, memberTone, pill, statusPill, troubleOf } from "./card.js";
+import type { ClientCard } from "./cards.js";
 import type { Picture } from "./cluster-view.js";
+import { gauge } from "./gauge.js";
 import { keyClass } from "./keys.js";
-import { lagChart } from "./lag-chart.js";
+import { keyPaths } from "./key-paths.js";
 import { LIST_NAMES, consumes, identity, partitionNames, recordLabel, shortLabel } from "./labels.js";
 import { shares } from "./load-shares.js";
 import { Hop } from "./motion.js";
@@ -23,19 +25,19 @@ const HOPS: Partial<Record<ListName | "thread", Hop>> = {
   thread: Hop.Processed,
   processed: Hop.Processed,
 };
-const ROWS_MAX = 8;
-const GROUP_END_CHARACTERS = 10;
 /** With more clients on one side, their cards only count ordinary records. */
 const CLIENTS_WITH_RECORDS_MAX = 3;
 
-/** The lists on a client's card. One of them is shown even while it is empty, so that the card says what it is for. */
+/** The lists on a client's card. If all are empty, one is shown, so that the card says what it is for. */
 export function listsOf(client: ClientView): [ListName, RecordList][] {
   const main = consumes(client.role) ? (client.processed ? "processed" : "received") : "acknowledged";
+  const isEmpty = LIST_NAMES.every((name) => !client[name]?.total);
   return LIST_NAMES.flatMap((name) => {
     const list = client[name];
     if (!list) return [];
     const repeatsProcessed = name === "received" && lastOf(list) === lastOf(client.processed);
-    return (name === main && client.role !== "raw") || (list.total > 0 && !repeatsProcessed) ? [[name, list]] : [];
+    const isShown = isEmpty ? name === main && client.role !== "raw" : list.total > 0 && !repeatsProcessed;
+    return isShown ? [[name, list]] : [];
   });
 }
 
@@ -44,97 +46,26 @@ function lastOf(list: RecordList | undefined): string | undefined {
   return item && "record" in item ? identity(item.record) : undefined;
 }
 
-export function producers(clients: ClientView[], picture: Picture): TemplateResult {
-  return html`${clients.map((client) => clientCard(client, picture))}`;
-}
-
-/** Whether it has left its group, or was removed or refused. A lesson's cards stay in place, because its text refers to them. */
-function isFormerMember({ name, role, group, status, real }: ClientView, { scene, live }: Picture): boolean {
-  if (!live || group === undefined) return false;
-  const { members, protocol } = scene.groups.find(({ id }) => id === group) ?? {};
-  // The members are unknown while the coordinator is down.
-  if (!members) return status === "closed";
-  if (role === "consumer" && protocol === "share") return true;
-  if (real) return real.memberId !== undefined && !members.some(({ id }) => id === real.memberId);
-  return status !== "running" && status !== "idle" && !members.some(({ clientId }) => clientId === name);
-}
-
-export function consumers(clients: ClientView[], picture: Picture): TemplateResult {
-  const { groups, database } = picture.scene;
-  // Below the header of an empty group, a real client without a group would look like its member.
-  const first = clients.filter(({ real, group }) => real && group === undefined);
-  const ids = [...new Set([...first, ...clients].map(({ group }) => group))];
-  const former = clients.filter((client) => isFormerMember(client, picture));
-  const uncommitted = picture.scene.clients.flatMap(({ uncommittedRows }) => uncommittedRows);
-  return html`
-    ${ids.map((id) => {
-      const cards = clients
-        .filter((client) => client.group === id && !former.includes(client))
-        .map((client) => clientCard(client, picture));
-      const group = groups.find((candidate) => candidate.id === id);
-      return id === undefined
-        ? cards
-        : html`<div class="group">
-            <span class="wire">${icon("arrow")}</span>${groupHeader(
-              id,
-              group,
-              shareText(
-                clients.find((client) => client.group === id),
-                picture,
-              ),
-              picture,
-            )}
-            ${cards}
-          </div>`;
-    })}
-    ${former.map((client) => clientCard(client, picture))}
-    ${database.length + uncommitted.length > 0 ? databaseCard(database, uncommitted, picture) : nothing}
-  `;
-}
-
 /** The texts that differ for a share consumer. */
-function shareText(client: ClientView | undefined, { text }: Picture): ShareMessages | undefined {
+export function shareText(client: ClientCard | undefined, { text }: Picture): ShareMessages | undefined {
   return client?.role === "share-consumer" ? shares?.messages[text.language] : undefined;
 }
 
-function groupHeader(
-  id: string,
-  group: GroupView | undefined,
-  ofShare: ShareMessages | undefined,
-  picture: Picture,
-): TemplateResult {
-  const { text, details } = picture;
-  const lags = group?.offsets.flatMap(({ lag }) => lag ?? []) ?? [];
-  const lag = lags.reduce((sum, value) => sum + value, 0);
-  const label = (ofShare ?? text).group(id);
-  const rebalancing = group && !["stable", "empty", "dead"].includes(group.state.toLowerCase());
-  return html`<header>
-      <h3 title=${id}>${picture.live ? shortName(label, GROUP_END_CHARACTERS) : label}</h3>
-      ${lags.length > 0 ? pill(text.lag(lag), lag > 0 ? "warn" : "good", (ofShare ?? text.terms).lag) : nothing}
-      ${
-        rebalancing
-          ? pill(text.rebalancing, "warn")
-          : group && group.generation > 0 && !ofShare && details.includes("epochs")
-            ? html`<span class="note" title=${text.terms.generation}
-                >${text.generation(group.generation, group.protocol === "classic")}</span
-              >`
-            : nothing
-      }
-    </header>
-    ${lagChart(id, lag, picture)}`;
-}
-
-function clientCard(client: ClientView, picture: Picture): TemplateResult {
-  const { text } = picture;
-  const { name, status, network, error, group, assignment } = client;
-  const isBroken = network?.fault === "lost" || isCutFromAll(name, picture);
+export function clientCard(client: ClientView, picture: Picture): TemplateResult {
+  const [{ text }, { partitions }] = [picture, picture.scene];
+  const { name, status, network, error, group, isMember, assignment } = client;
+  const isBroken = network?.fault === "lost" || isCut(name, picture);
   const kind = consumes(client.role) ? "consumer" : "producer";
   const action = cardAction(name, picture);
   const hasRecords =
     picture.live || picture.scene.totals.sent > 0 || picture.scene.clients.some(({ role }) => !consumes(role));
   const lists = hasRecords ? listsOf(client) : [];
-  const formerGroup = isFormerMember(client, picture) ? group : undefined;
-  const isOff = status !== "running";
+  const listed = (isProcessed: boolean): TemplateResult[] =>
+    lists
+      .filter(([list]) => (list === "processed") === isProcessed)
+      .map(([list, records]) => recordList(client, list, records, picture));
+  const isOff =
+    status !== "running" || (partitions.length > 0 && partitions.every((of) => !hasLeader(of, picture.scene)));
   const pills = html`
     ${picture.live || client.role === "admin" ? nothing : html`<span class="kind">${text.kinds[kind]}</span>`}
     ${status === "crashed" ? pill(text.clientCrashed, "bad") : statusPill(status, picture)}
@@ -143,6 +74,7 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
   return html`<div
     class="card client ${kind} ${memberTone(client, picture.scene)} ${troubleOf(status)} ${status} ${client.real ? "real" : ""}"
     data-shape=${shape.card(name)}
+    data-part=${shape.card(name)}
     title=${action.title}
     @click=${action.click}
   >
@@ -150,21 +82,33 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
     <span class="wire ${isBroken ? "broken" : network ? "held" : isOff ? "off" : ""}">
       ${icon(isBroken ? "close" : "arrow")}
     </span>
-    ${cardHeader(kind, picture.labelOf(name), pills, { client: name }, picture)}
+    ${cardHeader(kind, picture.labelOf(name), pills, { client: name }, picture)} ${producerId(client, picture)}
     ${client.readCommitted ? html`<p class="note mono">read_committed</p>` : nothing}
-    ${formerGroup === undefined ? nothing : html`<p class="note">${(shareText(client, picture) ?? text).notMember(formerGroup)}</p>`}
+    ${group === undefined || isMember ? nothing : html`<p class="assignment none">${(shareText(client, picture) ?? text).notMember(group)}</p>`}
     ${
-      group !== undefined && formerGroup === undefined && status === "running"
+      isMember && status === "running"
         ? html`<p class="assignment ${assignment.length === 0 ? "none" : memberTone(client, picture.scene)}">
             ${shortNamesIn(partitionNames(assignment)) || text.noPartitions}
           </p>`
         : nothing
     }
+    ${keyPaths(client, picture)} ${client.gauges?.map((each) => gauge(each, name, picture))}
     ${picture.live && shares?.held(client, picture)} ${picture.live?.clientControls(client)}
-    ${picture.live?.clientBody?.(client, picture) ?? lists.map(([list, records]) => recordList(client, list, records, picture))}
+    ${picture.live?.clientBody?.(client, picture) ?? [...listed(false), ...threads(client, picture), ...listed(true)]}
     ${network ? html`<p class="problem">${text.network(network.api, network.response, network.fault)}</p>` : nothing}
     ${error ? html`<p class="problem mono" title=${error}>${breakable(error)}</p>` : nothing}
   </div>`;
+}
+
+/** A coordinator fences a producer whose epoch is below that of its transactional id. */
+function producerId({ producerIdAndEpoch, transactionalId, error }: ClientView, { scene, text }: Picture): unknown {
+  if (!producerIdAndEpoch) return nothing;
+  const [id, epoch] = producerIdAndEpoch;
+  const current = scene.transactions.find((each) => each.id === transactionalId && each.producerId === id);
+  const newer = error && current && current.producerEpoch > epoch ? `\u00a0<\u00a0${current.producerEpoch}` : "";
+  return html`<p class=${newer ? "problem" : "note"}>
+    ${transactionalId === undefined ? text.producerId(id) : text.epochOf(transactionalId, epoch)}${newer}
+  </p>`;
 }
 
 /** Lets `TimeoutException` and `NOT_ENOUGH_REPLICAS` wrap between their words. */
@@ -175,33 +119,41 @@ function breakable(name: string): TemplateResult[] {
 function recordList(client: ClientView, name: ListName, list: RecordList, picture: Picture): TemplateResult {
   const { text } = picture;
   let label = name === "acknowledged" && client.acks === "0" ? text.reportedAsSent : text.lists[name];
+  const ids = list.items.flatMap((item) => ("record" in item ? (item.record.record ?? []) : []));
+  if (["buffered", "inFlight"].includes(name) && ids.some((id, index) => id < (ids[index - 1] ?? id)))
+    label = text.retryQueue;
+  if (name === "buffered" && client.status === "crashed") label = text.neverSent;
   if (marksOf(list).includes("skipped")) label = text.processedOrSkipped;
   if (isOnlyCounted(client, list, picture)) return html`<p class="note">${label} <b>${list.total}</b></p>`;
   const isElided = list.items.some((item) => "gap" in item);
   const items = chips(client, name, list, picture);
-  return html`${name === "processed" ? threads(client, picture) : nothing}
-    <div class="list ${name}">
-      <span class="note">${label}${isElided ? html` <b>${list.total}</b>` : nothing}</span>
-      <span class="chips">${items.length > 0 ? items : html`<span class="empty">${text.nothingYet}</span>`}</span>
-    </div>`;
+  return html`<div class="list ${name}">
+    <span class="note">${label}${isElided ? html` <b>${list.total}</b>` : nothing}</span>
+    <span class="chips">${items.length > 0 ? items : html`<span class="empty">${text.nothingYet}</span>`}</span>
+  </div>`;
 }
 
 function threads(client: ClientView, picture: Picture): TemplateResult[] {
-  return (client.threads ?? []).map(
-    ({ records, percent }, index) =>
-      html`<div class="list thread">
-        <span class="note">${picture.text.thread(index + 1)}</span>
-        <span class="chips">${chips(client, "thread", records, picture)}</span>
-        ${
-          records.total > 0
-            ? html`<svg class="progress" height="4" role="img" aria-label="${percent}%">
-                <rect width="100%" height="4" rx="2" />
-                <rect class="done" width="${percent}%" height="4" rx="2" />
-              </svg>`
-            : nothing
-        }
-      </div>`,
-  );
+  const { threads = [], processed } = client;
+  if (!processed || isOnlyCounted(client, processed, picture)) return [];
+  const isPool = threads.length > 1;
+  return threads
+    .filter(({ records }) => isPool || records.total > 0)
+    .map(
+      ({ records, percent }, index) =>
+        html`<div class="list thread">
+          <span class="note">${isPool ? picture.text.thread(index + 1) : picture.text.processing}</span>
+          <span class="chips">${chips(client, "thread", records, picture)}</span>
+          ${
+            records.total > 0
+              ? html`<svg class="progress" height="4" role="img" aria-label="${percent}%">
+                  <rect width="100%" height="4" rx="2" />
+                  <rect class="done" width="${percent}%" height="4" rx="2" />
+                </svg>`
+              : nothing
+          }
+        </div>`,
+    );
 }
 
 export function isOnlyCounted(client: ClientView, list: RecordList, { scene, live }: Picture): boolean {
@@ -247,25 +199,4 @@ function chip(record: RecordView, place: string, hop: Hop, picture: Picture): Te
   >
     ${shortLabel(record, cells, scene)}
   </button>`;
-}
-
-function databaseCard(committed: RowView[], uncommitted: RowView[], { text }: Picture): TemplateResult {
-  const rows = [...committed, ...uncommitted];
-  const table = (name: string): TemplateResult => {
-    const own = rows.filter((row) => row.table === name);
-    const row = (shown: RowView): TemplateResult => {
-      const isRepeated = own.find(({ key }) => key === shown.key) !== shown;
-      const state = uncommitted.includes(shown) ? "open" : isRepeated ? "duplicate" : "";
-      const title = `${shown.key} → ${shown.value ?? "null"}${state === "open" ? ` (${text.uncommittedRow})` : ""}`;
-      return html`<span class="chip ${state}" title=${title}>${shown.key}</span>`;
-    };
-    return html`<div class="list">
-      <span class="note">${name}${own.length > ROWS_MAX ? html` <b>${own.length}</b>` : nothing}</span>
-      <span class="chips">${own.slice(-ROWS_MAX).map(row)}</span>
-    </div>`;
-  };
-  return html`<div class="card database">
-    <header><h3>${icon("database")}${text.database}</h3></header>
-    ${[...new Set(rows.map((row) => row.table))].map(table)}
-  </div>`;
 }

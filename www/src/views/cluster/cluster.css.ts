@@ -1,9 +1,15 @@
 import { css } from "lit";
 
-export const clusterStyles = css`
+import { levelStyles } from "./gauge.js";
+import { ruleStyles } from "./rules.css.js";
+import { sizeStyles } from "./sizes.css.js";
+
+const cardStyles = css`
   .cluster {
+    --gap: clamp(26px, 4.8cqw, 56px);
+    position: relative;
     display: grid;
-    grid-template: minmax(0, 1fr) auto minmax(min-content, 1fr) / minmax(0, 1fr);
+    grid-template: var(--top, minmax(0, 1fr)) auto minmax(min-content, 1fr) / minmax(0, 1fr);
     height: 100%;
     padding: 10px 14px 0;
     overflow: auto;
@@ -18,17 +24,22 @@ export const clusterStyles = css`
   .space {
     grid-area: 2 / 1;
   }
+  .sample .cluster {
+    height: auto;
+    overflow: hidden;
+  }
   .drawing {
+    position: relative;
+    align-self: start;
     grid-area: 2 / 1 / 4;
   }
   .flow {
     display: flex;
     align-items: flex-start;
-    gap: clamp(26px, 4.8cqw, 56px);
+    gap: var(--gap);
   }
   .side,
-  .brokers,
-  .group {
+  .brokers {
     display: flex;
     flex-direction: column;
     gap: 6px;
@@ -230,11 +241,15 @@ export const clusterStyles = css`
     color: var(--_bg);
   }
 
+  .summaries {
+    display: grid;
+    gap: 2px;
+    margin-bottom: -2px;
+  }
   .summary {
     display: flex;
     flex-wrap: wrap;
     gap: 0 12px;
-    margin-bottom: -4px;
     padding-inline: 2px;
     color: var(--_soft);
     font-size: 12px;
@@ -274,6 +289,15 @@ export const clusterStyles = css`
   }
   .log-name.with-note {
     margin-top: -8px;
+  }
+  .log.above {
+    display: block;
+  }
+  .log.above .log-name {
+    flex-direction: row;
+    gap: 8px;
+    margin: 0;
+    padding: 0;
   }
   .log-name > * {
     overflow: hidden;
@@ -389,6 +413,10 @@ export const clusterStyles = css`
   .chip.unreplicated {
     --fill: var(--_bg);
     --edge: var(--_data);
+  }
+  .cell.unflushed,
+  .chip.unflushed {
+    --fill: var(--_warn-fill);
   }
   .cell.unread,
   .chip.unread {
@@ -565,7 +593,7 @@ export const clusterStyles = css`
     display: flex;
     align-items: center;
     gap: 1px;
-    height: 20px;
+    height: 17px;
     margin-left: auto;
   }
   .metadata-log .note {
@@ -648,7 +676,7 @@ export const clusterStyles = css`
   .wire {
     position: absolute;
     top: min(50% - 9px, 34px);
-    right: calc(clamp(26px, 4.8cqw, 56px) / -2 - 10px);
+    right: calc(var(--gap) / -2 - 10px);
     color: var(--_accent);
     line-height: 0;
   }
@@ -658,16 +686,16 @@ export const clusterStyles = css`
   }
   .consumers .wire {
     right: auto;
-    left: calc(clamp(26px, 4.8cqw, 56px) / -2 - 10px);
+    left: calc(var(--gap) / -2 - 10px);
   }
-  .group .card .wire {
+  .subscriber .card .wire {
     margin-left: -5px;
   }
   .cluster .broker .wire {
     inset: calc(50% - 9px) auto auto -16px;
     rotate: none;
   }
-  .group > .wire {
+  :is([data-has-line], .consumers:has([data-has-line]) .card) > .wire:not(.broken, .held) {
     display: none;
   }
   .wire.off {
@@ -679,14 +707,35 @@ export const clusterStyles = css`
   .wire.broken {
     color: var(--_lost);
   }
+  .subscribers > * {
+    padding: 2px 5px;
+  }
+  .subscribers > :first-child {
+    padding-bottom: 0;
+    border-radius: 10px 10px 0 0;
+  }
+  .subscriber {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    padding-block: 1px 3px;
+  }
   .group {
-    gap: 4px;
-    padding: 3px 5px 5px;
-    border-radius: 13px;
-    background: var(--_panel);
+    background: var(--_group);
+  }
+  .group:not(:has(~ .group)) {
+    border-bottom-right-radius: 10px;
+    border-bottom-left-radius: 10px;
+  }
+  /* The group's area passes a client that is not a member. */
+  .subscriber:not(.group):has(~ .group) {
+    padding-right: 2px;
+    border-right: 3px solid var(--_group);
+  }
+  .subscriber:not(.group) > .card {
+    border-style: dashed;
   }
   .group > header {
-    padding-inline: 5px;
+    padding-inline: 5px 0;
   }
   .group > header h3 {
     font-size: 12px;
@@ -733,10 +782,13 @@ export const clusterStyles = css`
   .excerpt pre {
     margin: 0;
     padding-inline: 10px;
-    overflow: hidden;
     color: var(--_soft);
-    font: 12.5px/18px var(--_mono);
-    text-overflow: ellipsis;
+    font: 11.5px/16px var(--_mono);
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
+  }
+  .excerpt svg {
+    display: block;
   }
   .excerpt .note {
     padding-inline: 10px;
@@ -749,7 +801,7 @@ export const clusterStyles = css`
   .cluster .legend {
     display: flex;
     flex-wrap: wrap;
-    justify-content: center;
+    place-content: start center;
     gap: 0 14px;
     min-height: 26px;
     padding-block: 7px 1px;
@@ -774,175 +826,6 @@ export const clusterStyles = css`
     border-left: 2px solid;
   }
 
-  @container view (min-width: 561px) {
-    .side.crowded {
-      flex-basis: clamp(170px, 31%, 340px);
-    }
-    .side.crowded.alone {
-      flex-basis: 40%;
-    }
-    .crowded .card.client {
-      display: flex;
-      flex-wrap: wrap;
-      align-items: center;
-      padding-block: 2px 4px;
-    }
-    .crowded .client > :is(.note, .problem, .list) {
-      width: 100%;
-    }
-    .crowded .client header {
-      max-width: 100%;
-    }
-    .crowded .assignment {
-      padding-right: 14px;
-    }
-    .crowded .list {
-      flex-flow: row wrap;
-      align-items: center;
-      gap: 0 6px;
-    }
-    .crowded .chip {
-      line-height: 16px;
-    }
-    .huge .card {
-      padding-block: 10px 12px;
-      box-shadow: 0 2px 10px #1b22300d;
-    }
-    .huge .card h3 {
-      font-size: 16px;
-    }
-    .huge .card h3 .icon {
-      display: block;
-      width: 40px;
-      height: 40px;
-      margin-bottom: 2px;
-      stroke-width: 1;
-    }
-    .huge .card header {
-      align-items: last baseline;
-      margin-bottom: 4px;
-    }
-    .huge .kind {
-      position: absolute;
-      top: 22px;
-      left: 56px;
-      display: block;
-      color: var(--_soft);
-      font-size: 12px;
-    }
-    .huge .more {
-      top: 9px;
-    }
-    .huge .list {
-      gap: 3px;
-    }
-    .huge .list .chip {
-      min-width: 24px;
-      font-size: 14px;
-      line-height: 26px;
-    }
-    .huge .legend {
-      padding-top: 16px;
-      font-size: 13px;
-    }
-  }
-  .huge .ruler {
-    font-size: 12px;
-  }
-
-  @container view (max-width: 560px) {
-    .cluster {
-      grid-template-rows: minmax(0, 16px) 0 minmax(min-content, 1fr);
-      padding: 6px 8px 0;
-    }
-    .flow {
-      flex-direction: column;
-      align-items: stretch;
-      gap: 16px;
-    }
-    .flow > * {
-      position: static;
-    }
-    .brokers,
-    .brokers:only-child {
-      margin-left: 18px;
-    }
-    .space {
-      height: 0;
-    }
-    .side,
-    .side.alone {
-      flex: none;
-      flex-flow: row wrap;
-    }
-    .side > *,
-    .group > .card {
-      flex: 1 1 104px;
-      min-width: 0;
-    }
-    .group {
-      flex-flow: row wrap;
-      flex-basis: 160px;
-      align-content: flex-start;
-    }
-    .group > header {
-      flex-basis: 100%;
-    }
-    .card {
-      padding-block: 2px;
-    }
-    .card.client,
-    .card.database {
-      display: flex;
-      flex-wrap: wrap;
-      align-content: flex-start;
-      align-items: center;
-      gap: 0 12px;
-      padding: 2px 26px 5px 10px;
-    }
-    .crowded .card.client {
-      padding-inline: 6px 20px;
-    }
-    .crowded .client h3 {
-      font-size: 12px;
-    }
-    .card.client header {
-      max-width: 100%;
-      padding-right: 0;
-    }
-    .list {
-      flex-flow: row wrap;
-      align-items: center;
-      gap: 0 6px;
-      max-width: 100%;
-    }
-    .wire,
-    .consumers .wire {
-      top: auto;
-      right: auto;
-      bottom: -16px;
-      left: calc(50% - 7px);
-      rotate: 90deg;
-    }
-    .wire .icon {
-      width: 14px;
-      height: 14px;
-    }
-    .consumers .wire {
-      top: -16px;
-      bottom: auto;
-    }
-    /* One arrow for the group, above its heading. */
-    .group {
-      position: relative;
-    }
-    .group .wire {
-      display: none;
-    }
-    .group > .wire {
-      display: block;
-    }
-  }
   @media (prefers-reduced-motion: reduce) {
     .card,
     .progress .done,
@@ -951,3 +834,5 @@ export const clusterStyles = css`
     }
   }
 `;
+
+export const clusterStyles = [cardStyles, levelStyles, ruleStyles, sizeStyles];

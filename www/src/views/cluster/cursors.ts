@@ -1,9 +1,9 @@
-// Where consumers read a log: a cursor at each position, and the backlog after it.
+// Where consumers read a log: a cursor at each position, and the backlog.
 
-import { nothing, svg, type SVGTemplateResult } from "lit";
+import { svg, type SVGTemplateResult } from "lit";
 
 import { fixSpacing } from "../../client-labels.js";
-import type { PartitionView, ReplicaView } from "../../engine/index.js";
+import type { ClientView, GroupView, PartitionView, ReplicaView, Scene } from "../../engine/index.js";
 import { memberTone } from "./card.js";
 import type { Picture } from "./cluster-view.js";
 import { isMarker, partitionName } from "./labels.js";
@@ -18,33 +18,38 @@ function pastMarkers(offset: number, replica: ReplicaView): number {
   return isPassed ? pastMarkers(offset + 1, replica) : offset;
 }
 
-/** The readable offsets after the slowest position. Without a reader, a group will resume at its committed offset. */
-export function backlogOf(
-  partition: PartitionView,
-  replica: ReplicaView,
-  { scene, details }: Picture,
-): [from: number, to: number] | undefined {
-  if (!isRead(partition, replica) || !details.includes("positions")) return undefined;
-  const committed = scene.groups
-    .flatMap(({ protocol, offsets }) => (protocol === "share" ? [] : offsets))
-    .flatMap((offset) =>
-      partitionName(offset.partition) === partitionName(partition) ? (offset.committed ?? []) : [],
-    );
-  const from = pastMarkers(Math.min(...(partition.positions?.map(({ offset }) => offset) ?? committed)), replica);
-  return from < replica.highWatermark ? [from, replica.highWatermark] : undefined;
+/** Whether a consumer group's lag is drawn. */
+export const hasLag = ({ groups, clients }: Scene): boolean =>
+  groups.some((group) => isDrawn(group, clients) && group.offsets.some(({ lag }) => typeof lag === "number"));
+
+const isDrawn = ({ id, protocol }: GroupView, clients: ClientView[]): boolean =>
+  protocol !== "share" && clients.some(({ group }) => group === id);
+
+/** Where each shaded range starts: at each group's committed offset, as its lag does, or else at the slowest position. */
+export function backlogsOf(partition: PartitionView, replica: ReplicaView, { scene, details }: Picture): number[] {
+  if (!isRead(partition, replica) || !details.includes("positions")) return [];
+  const { positions = [] } = partition;
+  const starts = hasLag(scene)
+    ? scene.groups
+        .flatMap((group) => (isDrawn(group, scene.clients) ? group.offsets : []))
+        .filter((offset) => offset.lag && partitionName(offset.partition) === partitionName(partition))
+        .flatMap(({ committed }) => committed ?? [])
+    : [pastMarkers(Math.min(...positions.map(({ offset }) => offset)), replica)];
+  return starts.filter((from) => from < replica.highWatermark);
 }
 
 /** Drawn below the cells. `xOf` gives the position of the bar before an offset. */
-export function backlog(
+export function backlogs(
   partition: PartitionView,
   replica: ReplicaView,
   xOf: (offset: number) => number,
   picture: Picture,
-): SVGTemplateResult | typeof nothing {
-  const [from, to] = backlogOf(partition, replica, picture)?.map(xOf) ?? [];
-  const { rulerHeight, cellHeight } = picture.layout;
-  if (from === undefined || to === undefined) return nothing;
-  return svg`<rect class="backlog" x=${from} width=${to - from} height=${rulerHeight + cellHeight + 3} rx="3" />`;
+): SVGTemplateResult[] {
+  const [starts, end] = [backlogsOf(partition, replica, picture).map(xOf), xOf(replica.highWatermark)];
+  const height = (picture.layout.rulerHeight + picture.layout.cellHeight + 3) / starts.length;
+  return starts.map(
+    (x, index) => svg`<rect class="backlog" x=${x} y=${index * height} width=${end - x} height=${height} rx="3" />`,
+  );
 }
 
 export function cursors(

@@ -1,15 +1,32 @@
-// Sizes in the cluster view: the largest cells with which all logs fit into the stage.
+// Sizes in the cluster view: the largest cells with which the logs of every scene of a lesson fit into the stage.
 
-import type { CellText, LessonInfo, PartitionView, ReplicaView, Scene } from "../../engine/index.js";
-import { columnsOf, isMarker, partitionName, shortLabel } from "./labels.js";
+import type { LessonInfo, PartitionView, ReplicaView, Scene } from "../../engine/index.js";
+import { cardsOf, type Cards } from "./cards.js";
+import { keyLabel } from "./keys.js";
+import { columnsOf, consumes, isMarker, partitionName, shortLabel } from "./labels.js";
+
+export const SIDES = ["producers", "consumers"] as const;
+export type Side = (typeof SIDES)[number];
 
 /** The room for the column of brokers, in px. */
 export interface Space {
   width: number;
   height: number;
+  /** The sides whose cards do not fit at their usual size. */
+  tight?: Side[];
+}
+
+/** In monospace columns. */
+export interface LabelWidths {
+  cell: number;
+  /** Of an offset with its key, above the cell. */
+  ruler: number;
 }
 
 export interface Layout {
+  cards: Cards;
+  /** Whether the cards of that side are wide and low. */
+  compact: Record<Side, boolean>;
   density: Density["name"];
   cellWidth: number;
   cellHeight: number;
@@ -17,15 +34,20 @@ export interface Layout {
   /** Longer labels are shortened. */
   labelColumns: number;
   rulerHeight: number;
+  /** Of the line with the batches' sizes below a log, or 0. */
+  sizesHeight: number;
   /** Lines reserved below a log for labels such as the high watermark. Without any, a legend explains the bars. */
   labelLines: number;
-  /** The width of the partition names beside the logs; 0 if there is one partition. */
+  /** The width of the partition names beside the logs; 0 if there is one partition, or they stand above the logs. */
   nameWidth: number;
+  names: "none" | "beside" | "above";
   stripWidth: number;
   columns: number;
+  /** How many records a client lists. */
+  chips: number;
   /** Whether there are too many replicas to draw their records. */
   tiles: boolean;
-  /** Whether followers are tiles, and partitions in the same state share a summary, so that the leaders' logs fit. */
+  /** Whether followers are tiles, so that the leaders' logs fit. */
   followerTiles: boolean;
   /** An estimate for the brokers, with the legend. */
   height: number;
@@ -46,11 +68,14 @@ type Density = (typeof DENSITIES)[number];
 export const CELL_GAP = 4;
 export const LABEL_LINE = 15;
 export const SHARE_ROW_HEIGHT = 58;
-/** Room for a member's name below the cell. */
-const SHARED_CELL_WIDTH_MIN = 48;
+/** Room for a member's name or a size below the cell. */
+const MEMBER_WIDTH = 48;
+const SIZE_WIDTH = 40;
 /** These follow cluster.css.ts. */
 const CARD_PADDING_X = 22;
 const CARD_HEIGHT = 39;
+const DENSE_CARD_SAVING = 9;
+const NAME_HEIGHT = 14;
 const ROW_GAP = 2;
 const SUMMARY_HEIGHT = 19;
 const LEGEND_HEIGHT = 26;
@@ -63,6 +88,13 @@ const REJECTION_HEIGHT = 20;
 const SQUARE_WIDTH_MAX = 40;
 const CELL_PADDING = 9;
 const CHARACTER_EM = 0.61;
+/** A label that is too long gets a smaller font before it is shortened. */
+const FONT_MIN = 9;
+const CELL_PADDING_MIN = 3;
+export const RULER_CHARACTER = 6.1;
+/** Before an offset, for a cursor, and around its key. */
+export const RULER_PADDING = 11;
+const SIZES_HEIGHT = 17;
 const NAME_CHARACTER = 7;
 const NAME_WIDTH_MAX = 104;
 /** Wider cells are not worth showing fewer than this many. */
@@ -80,112 +112,170 @@ const CHIPS_MAX = 12;
 /** More replicas are drawn as tiles. */
 const LOGS_MAX = 24;
 /** So many logs are drawn even if the picture has to scroll. */
-const SCROLLED_LOGS_MAX = 9;
+const SCROLLED_LOGS_MAX = 3;
 /** On one side. */
-export const CLIENTS_WITH_ROOM = 2;
+const CLIENTS_WITH_ROOM = 2;
 
 /** Several share consumers. Each lists both received and processed records, so their cards are compact. */
-export const hasWorkers = ({ clients }: Scene): boolean =>
-  clients.filter(({ role }) => role === "share-consumer").length > 1;
+const hasWorkers = ({ clients }: Scene): boolean => clients.filter(({ role }) => role === "share-consumer").length > 1;
 
-/** How many records a client lists, so that the cards of one side fit above each other. */
-export function chipsPerList(clients: number, labelColumns: number): number {
+function chipsPerList(lines: number, labelColumns: number): number {
   const perLine = Math.max(1, Math.floor(CHIP_LINE / (labelColumns * NAME_CHARACTER + CHIP_MARGIN)));
-  const lines = clients > CLIENTS_WITH_ROOM ? 1 : 3;
   return Math.max(CHIPS_MIN, Math.min(CHIPS_MAX, perLine * lines));
 }
 
-/** The width of the longest cell label, in monospace columns. */
-export function longestLabel(scene: Scene, cells: CellText): number {
-  const records = scene.partitions.flatMap(({ replicas }) => replicas.flatMap((replica) => replica.cells));
-  const widths = records.map((record) =>
-    record && !isMarker(record) && record.mark !== "compacted" ? columnsOf(shortLabel(record, cells, scene)) : 0,
-  );
-  return Math.max(1, ...widths);
+export const fontSizeOf = (label: string, { fontSize, cellWidth }: Layout): number =>
+  Math.min(fontSize, (cellWidth - CELL_PADDING_MIN) / (columnsOf(label) * CHARACTER_EM));
+
+/** The longest of the scene's labels and the known ones. */
+export function widestLabels(scene: Scene, lesson: LessonInfo, known: LabelWidths): LabelWidths {
+  let { cell, ruler } = known;
+  for (const record of scene.partitions.flatMap(({ replicas }) => replicas.flatMap(({ cells }) => cells))) {
+    if (!record || isMarker(record) || record.mark === "compacted") continue;
+    const key = keyLabel(record, lesson.details);
+    cell = Math.max(cell, columnsOf(shortLabel(record, lesson.cells, scene)));
+    if (key) ruler = Math.max(ruler, columnsOf(`${record.offset}${key}`));
+  }
+  return { cell, ruler };
 }
 
+/** A playground's cards have controls, and its followers may be tiles: no text refers to their records. */
 export function layoutOf(
-  scene: Scene,
+  scenes: Scene[],
   lesson: LessonInfo,
   space: Space,
-  labelColumns: number,
-  mayTileFollowers: boolean,
+  labels: LabelWidths,
+  isLive: boolean,
 ): Layout {
-  const { partitions, nodes, clients, transactions } = scene;
-  const rows = partitions.reduce((sum, { replicas }) => sum + replicas.length, 0);
-  const replicated = partitions.filter(({ replicas }) => replicas.length > 1).length;
-  const ids = [...clients.flatMap(({ transactionalId }) => transactionalId ?? []), ...transactions.map(({ id }) => id)];
+  const most = (count: (scene: Scene) => number): number => Math.max(...scenes.map(count));
+  const [cards, clients] = [cardsOf(scenes, isLive), scenes.flatMap((scene) => scene.clients)];
+  const partitions = most((scene) => scene.partitions.length);
+  const rows = most((scene) => scene.partitions.flatMap(({ replicas }) => replicas).length);
+  const replicated = most((scene) => scene.partitions.filter(({ replicas }) => replicas.length > 1).length);
+  const ids = [...clients.flatMap(({ transactionalId }) => transactionalId ?? []), ...cards.transactions];
   const transactional = new Set(ids).size;
-  const shareRows = partitions.flatMap(({ shares = [] }) => shares).length;
+  const shareRows = most((scene) => scene.partitions.flatMap(({ shares = [] }) => shares).length);
   const hasGroup = clients.some(({ role, group }) => role === "consumer" && group !== undefined);
   const hasLabels =
     (replicated > 0 && lesson.details.includes("high-watermarks")) ||
     transactional > 0 ||
     (hasGroup && lesson.details.includes("committed-offsets"));
-  // Below the name of a partition without replication stands its owner.
-  const owners = lesson.clients.flatMap(({ name, label }) =>
-    label &&
-    replicated < partitions.length &&
-    clients.some((client) => client.name === name && client.group !== undefined)
-      ? [`→${label.en}`, `→${label.zh}`]
-      : [],
+  const longestName = most((scene) => Math.max(0, ...scene.partitions.map((each) => columnsOf(partitionName(each)))));
+  const besideWidth = Math.min(
+    NAME_WIDTH_MAX,
+    Math.max(replicated > 0 ? 74 : hasGroup ? 62 : 0, longestName * NAME_CHARACTER + 8),
   );
-  const names = [...partitions.map(partitionName), ...owners].map((name) => columnsOf(name) * NAME_CHARACTER + 8);
-  const nameWidth =
-    partitions.length > 1 ? Math.min(NAME_WIDTH_MAX, Math.max(hasLabels || hasGroup ? 74 : 0, ...names)) : 0;
+  const wholeLabel = Math.max(rulerWidth(labels), labels.cell * FONT_MIN * CHARACTER_EM + CELL_PADDING_MIN);
+  const names =
+    partitions <= 1 ? "none" : wholeLabel > widestCell(space.width - CARD_PADDING_X - besideWidth) ? "above" : "beside";
+  const nameWidth = names === "beside" ? besideWidth : 0;
   const stripWidth = Math.max(120, space.width - CARD_PADDING_X - nameWidth);
-  const brokers = nodes.filter(({ broker }) => broker).length;
+  const brokers = most(({ nodes }) => nodes.filter(({ broker }) => broker).length);
   const extras =
-    (space.width < VOTER_HEADER_WIDTH ? (scene.voters?.length ?? 0) * VOTER_HEIGHT : 0) +
+    (space.width < VOTER_HEADER_WIDTH ? most(({ voters = [] }) => voters.length) * VOTER_HEIGHT : 0) +
     (lesson.details.includes("sequence-numbers") ? REJECTION_HEIGHT : 0);
   const room =
     space.height - extras - brokers * CARD_HEIGHT - transactional * TRANSACTION_HEIGHT - shareRows * SHARE_ROW_HEIGHT;
 
+  const sizesHeight = lesson.details.includes("batch-sizes") ? SIZES_HEIGHT : 0;
   const rowHeight = ({ cell, ruler, labels }: Density): number =>
-    cell + ruler + (labels && hasLabels ? LABEL_LINE : 0) + ROW_GAP;
+    cell +
+    ruler +
+    sizesHeight +
+    (names === "above" ? NAME_HEIGHT : 0) +
+    (labels && hasLabels ? LABEL_LINE : 0) +
+    ROW_GAP;
   const summaries = lesson.details.includes("isr") ? replicated : 0;
-  const fullHeight = (density: Density): number => summaries * SUMMARY_HEIGHT + rows * rowHeight(density);
+  const fullHeight = (density: Density): number =>
+    summaries * SUMMARY_HEIGHT +
+    rows * rowHeight(density) -
+    (density.name === "dense" ? brokers * DENSE_CARD_SAVING : 0);
   const tiles = rows > LOGS_MAX;
   const followerTiles =
-    mayTileFollowers &&
+    isLive &&
     !tiles &&
     replicated > 0 &&
     (rows > SCROLLED_LOGS_MAX || shareRows > 0) &&
     fullHeight(DENSITIES[5]) > room;
   const tiledHeight = (density: Density): number =>
-    SUMMARY_HEIGHT + brokers * TILE_HEIGHT + partitions.length * rowHeight(density);
+    SUMMARY_HEIGHT + brokers * TILE_HEIGHT + partitions * rowHeight(density);
   const spare = (density: Density): number => room - (followerTiles ? tiledHeight : fullHeight)(density);
   const fits = (candidate: Density): boolean => spare(candidate) >= (candidate.name === "huge" ? HUGE_SPARE_MIN : 0);
-  const hasTallCard = clients.some(({ processed }) => processed) || scene.lagCharts !== undefined;
-  const crowded = clients.length > HUGE_CLIENTS_MAX || transactional > 0 || hasWorkers(scene) || hasTallCard;
+  const { tight = [] } = space;
+  const compact = {
+    producers: tight.includes("producers") || clients.some(({ role, gauges }) => !consumes(role) && gauges),
+    consumers:
+      tight.includes("consumers") ||
+      cards.consumers.length > (isLive ? 1 : CLIENTS_WITH_ROOM) ||
+      scenes.some(hasWorkers) ||
+      clients.some(({ role, gauges }) => consumes(role) && gauges),
+  };
+  const hasTallCard =
+    clients.some(({ processed, keyPaths }) => processed ?? keyPaths) || scenes.some(({ lagCharts }) => lagCharts);
+  const sides = [cards.producers.length, cards.consumers.length] as const;
+  const crowded =
+    sides[0] + sides[1] > HUGE_CLIENTS_MAX ||
+    transactional > 0 ||
+    compact.producers ||
+    compact.consumers ||
+    hasTallCard;
   const density = DENSITIES.slice(crowded ? 1 : 0).find(fits) ?? DENSITIES[5];
-  const widest = Math.floor((stripWidth - CELL_GAP) / COLUMNS_MIN) - CELL_GAP;
-  const labelRoom = Math.min(labelColumns, Math.floor((widest - CELL_PADDING) / (DENSITIES[3].font * CHARACTER_EM)));
-  const widthOf = ({ cell, font }: Density): number =>
-    Math.max(
-      shareRows && Math.min(widest, SHARED_CELL_WIDTH_MIN),
-      Math.min(cell + 2, SQUARE_WIDTH_MAX),
-      Math.ceil(labelRoom * font * CHARACTER_EM) + CELL_PADDING,
-    );
-  const columnsOfSize = (size: Density): number => Math.floor((stripWidth - CELL_GAP) / (widthOf(size) + CELL_GAP));
-  const sizes = DENSITIES.slice(DENSITIES.indexOf(density));
-  const size = sizes.find((candidate) => columnsOfSize(candidate) >= COLUMNS_WANTED) ?? sizes.at(-2) ?? density;
+  const { columns, ...cells } = cellSize(
+    density,
+    stripWidth,
+    labels,
+    shareRows ? MEMBER_WIDTH : sizesHeight && SIZE_WIDTH,
+  );
   const unused = spare(density) - (density.name === "huge" ? brokers * HUGE_HEADER_HEIGHT : 0);
   return {
+    ...cells,
+    cards,
+    compact,
     density: density.name,
-    cellWidth: widthOf(size),
     cellHeight: density.cell,
-    fontSize: size.font,
-    labelColumns: labelRoom,
     rulerHeight: density.ruler,
+    sizesHeight,
     labelLines: density.labels && hasLabels ? 1 : 0,
     nameWidth,
+    names,
     stripWidth,
-    columns: tiles ? COLUMNS_MIN : Math.max(COLUMNS_MIN, columnsOfSize(size)),
+    columns: tiles ? COLUMNS_MIN : columns,
+    chips: chipsPerList(Math.max(...sides) > CLIENTS_WITH_ROOM ? 1 : tight.length > 0 ? 2 : 3, labels.cell),
     tiles,
     followerTiles,
     height: space.height - unused + LEGEND_HEIGHT,
     spare: unused,
+  };
+}
+
+const widestCell = (stripWidth: number): number => Math.floor((stripWidth - CELL_GAP) / COLUMNS_MIN) - CELL_GAP;
+const rulerWidth = ({ ruler }: LabelWidths): number => Math.ceil(ruler * RULER_CHARACTER) + RULER_PADDING;
+
+function cellSize(
+  density: Density,
+  stripWidth: number,
+  labels: LabelWidths,
+  widthMin: number,
+): Pick<Layout, "cellWidth" | "fontSize" | "labelColumns" | "columns"> {
+  const widest = widestCell(stripWidth);
+  const widthOf = ({ cell, font }: Density): number =>
+    Math.min(
+      widest,
+      Math.max(
+        widthMin,
+        Math.min(cell + 2, SQUARE_WIDTH_MAX),
+        Math.ceil(labels.cell * font * CHARACTER_EM) + CELL_PADDING,
+        rulerWidth(labels),
+      ),
+    );
+  const columnsOfSize = (size: Density): number => Math.floor((stripWidth - CELL_GAP) / (widthOf(size) + CELL_GAP));
+  const sizes = DENSITIES.slice(DENSITIES.indexOf(density));
+  const size = sizes.find((candidate) => columnsOfSize(candidate) >= COLUMNS_WANTED) ?? sizes.at(-2) ?? density;
+  return {
+    cellWidth: widthOf(size),
+    fontSize: size.font,
+    labelColumns: Math.min(labels.cell, Math.floor((widest - CELL_PADDING_MIN) / (FONT_MIN * CHARACTER_EM))),
+    columns: columnsOfSize(size),
   };
 }
 

@@ -3,13 +3,14 @@
 import { html, nothing, svg, type SVGTemplateResult, type TemplateResult } from "lit";
 
 import type { PartitionView, RecordView, ReplicaView, Scene } from "../../engine/index.js";
+import { grouped } from "../../format.js";
 import { opens, raises } from "../../lab/commands.js";
 import { boundariesOf, placeBoundaries, type PlacedBoundary } from "./boundaries.js";
 import type { Picture } from "./cluster-view.js";
-import { backlog, cursors } from "./cursors.js";
-import { keyClass } from "./keys.js";
-import { identity, partitionName, recordLabel, shortLabel } from "./labels.js";
-import { CELL_GAP, LABEL_LINE, type Layout } from "./layout.js";
+import { backlogs, cursors } from "./cursors.js";
+import { keyClass, keyLabel } from "./keys.js";
+import { identity, isMarker, partitionName, recordLabel, recordsOf, shortLabel } from "./labels.js";
+import { CELL_GAP, LABEL_LINE, RULER_CHARACTER, RULER_PADDING, fontSizeOf, type Layout } from "./layout.js";
 import { shares } from "./load-shares.js";
 import { Hop } from "./motion.js";
 import { pausedAt } from "./readers.js";
@@ -23,25 +24,39 @@ export const MARKER_SYMBOLS: Partial<Record<string, string>> = { "commit-marker"
 const CROSSED_OUT: (CellState | undefined)[] = ["lost", "missed", "diverged", "aborted"];
 /** A lower cell has no room for a second line. */
 const SEQUENCE_CELL_HEIGHT = 30;
+const TAB_HEIGHT = 14;
+const KEY_COLUMNS_MIN = 3;
 
 /** How a cell is drawn, which is also its entry in the legend. */
 export function cellState(
   record: RecordView,
   partition: PartitionView,
   replica: ReplicaView,
-  scene: Scene,
+  { scene, details }: Picture,
 ): CellState | undefined {
   const { mark, offset = 0 } = record;
   if (mark) return mark;
-  if (partition.replicas.length > 1) return offset >= replica.highWatermark ? "unreplicated" : undefined;
+  if (offset >= (replica.flushedOffset ?? Infinity)) return "unflushed";
+  // A follower's high watermark is behind the leader's, which only confuses where neither is drawn.
+  const known = details.includes("high-watermarks") ? [replica] : partition.replicas;
+  if (partition.replicas.length > 1)
+    return known.every(({ highWatermark }) => offset >= highWatermark) ? "unreplicated" : undefined;
   return offset >= (pausedAt(partition, scene) ?? Infinity) ? "unread" : undefined;
 }
-export type CellState = NonNullable<RecordView["mark"]> | "unreplicated" | "unread";
+export type CellState = NonNullable<RecordView["mark"]> | "unreplicated" | "unread" | "unflushed";
+
+export const markText = (state: CellState | "missing", { text, details }: Picture): string =>
+  state === "unreplicated" && !details.includes("high-watermarks") ? text.notReplicated : text.marks[state];
+
+const hasSeveralProducers = (scene: Scene): boolean =>
+  new Set(recordsOf(scene).flatMap(({ batch }) => batch?.producerId ?? [])).size > 1;
 
 /** Undefined unless the cell shows one. */
-export function sequenceOf({ batch }: RecordView, { details, layout }: Picture): string | undefined {
+export function sequenceOf({ batch }: RecordView, { scene, details, layout }: Picture): string | undefined {
   const isShown = details.includes("sequence-numbers") && layout.cellHeight >= SEQUENCE_CELL_HEIGHT;
-  return isShown && batch && batch.sequence >= 0 ? `#${batch.sequence}` : undefined;
+  return isShown && batch && batch.sequence >= 0
+    ? `${hasSeveralProducers(scene) ? `id${batch.producerId}` : ""}#${batch.sequence}`
+    : undefined;
 }
 
 export function leaderLogEnd({ replicas, leader }: PartitionView): number {
@@ -65,7 +80,7 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
   };
   const boundaries = placeBoundaries(boundariesOf(partition, replica, picture), xOf, stripWidth);
   const lines = layout.labelLines && Math.max(layout.labelLines, ...boundaries.map(({ line }) => line + 1));
-  const height = rulerHeight + cellHeight + lines * LABEL_LINE + 2;
+  const height = rulerHeight + cellHeight + layout.sizesHeight + lines * LABEL_LINE + 2;
 
   const column = ({ from, to }: { from: number; to: number }, index: number): SVGTemplateResult => {
     const record = replica.cells[index];
@@ -77,10 +92,17 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
     else if ((held || replica.gapMarks[index]) && to - from > 1)
       content = gap(partition, from, to, replica.gapMarks[index], picture);
     return svg`<g transform="translate(${CELL_GAP + index * pitch} ${rulerHeight})">
-      ${to - from === 1 ? svg`<text class="ruler" x=${cellWidth / 2} y="-3.5" aria-hidden="true">${from}</text>` : nothing}
+      ${to - from === 1 ? ruler(from, record, picture) : nothing}
       ${content}
     </g>`;
   };
+  const content = (): unknown[] => [
+    backlogs(partition, replica, xOf, picture),
+    layout.sizesHeight ? batchSizes(replica, xOf, layout) : nothing,
+    columns.map(column),
+    boundaries.map((placed) => boundary(placed, layout)),
+    cursors(partition, replica, xOf, picture),
+  ];
   const strip = html`<svg
     class="strip"
     data-shape=${shape.partition(partition)}
@@ -91,8 +113,7 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
     role="group"
     aria-label=${text.log(partitionName(partition), replica.node)}
   >
-    ${backlog(partition, replica, xOf, picture)} ${columns.map(column)}
-    ${boundaries.map((placed) => boundary(placed, layout))} ${cursors(partition, replica, xOf, picture)}
+    ${picture.isSample ? nothing : content()}
   </svg>`;
   const rejection = replica.node === partition.leader ? partition.rejection : undefined;
   if (!partition.shares && !rejection) return strip;
@@ -102,19 +123,52 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
   </div>`;
 }
 
+/** Above a cell: its offset, and its key on a tab. */
+function ruler(offset: number, record: RecordView | undefined, picture: Picture): SVGTemplateResult {
+  const { cellWidth, rulerHeight } = picture.layout;
+  const digits = String(offset).length;
+  const columns = Math.floor((cellWidth - RULER_PADDING) / RULER_CHARACTER) - digits;
+  const key = record && !isMarker(record) && keyLabel(record, picture.details, Math.max(KEY_COLUMNS_MIN, columns));
+  const left = key ? digits * RULER_CHARACTER + RULER_PADDING / 2 + 1 : cellWidth;
+  const tab =
+    key &&
+    svg`<g class="key ${keyClass(record, picture)}">
+      <rect x=${left} y=${1 - Math.min(rulerHeight, TAB_HEIGHT)} width=${cellWidth - left} height=${TAB_HEIGHT + 6} rx="3" />
+      <text x=${(left + cellWidth) / 2} y="-2.5">${key}</text>
+    </g>`;
+  return svg`<text class="ruler" x=${left / 2 + (key ? 1.5 : 0)} y="-3.5" aria-hidden="true">${offset}</text>${tab || nothing}`;
+}
+
+/** A bracket below each batch, with its size. */
+function batchSizes({ cells }: ReplicaView, xOf: (offset: number) => number, layout: Layout): SVGTemplateResult[] {
+  const batches = new Map(cells.flatMap((cell) => (cell?.batch ? [[cell.batch.baseOffset, cell.batch] as const] : [])));
+  const y = layout.rulerHeight + layout.cellHeight + 1;
+  return [...batches.values()].map(({ baseOffset, count, bytes }) => {
+    const [left, right] = [xOf(baseOffset) + CELL_GAP, xOf(baseOffset + count) - CELL_GAP];
+    const size =
+      bytes < 1e4
+        ? `${grouped(bytes)} B`
+        : bytes < 1e6
+          ? `${Math.round(bytes / 1e3)} kB`
+          : `${(bytes / 1e6).toFixed(1)} MB`;
+    return svg`<g class="size"><path d="M${left} ${y}v3H${right}v-3" /><text x=${(left + right) / 2} y=${y + 14}>${size}</text></g>`;
+  });
+}
+
 function cell(record: RecordView, partition: PartitionView, replica: ReplicaView, picture: Picture): SVGTemplateResult {
   const { layout, cells, text } = picture;
   const { cellWidth: width, cellHeight: height } = layout;
-  const state = cellState(record, partition, replica, picture.scene);
+  const state = cellState(record, partition, replica, picture);
   const name = text.cell(record.offset ?? 0, recordLabel(record, cells));
   const symbol = width >= MARKER_WORD_WIDTH ? undefined : MARKER_SYMBOLS[record.mark ?? ""];
+  const label = symbol ?? shortLabel(record, cells, picture.scene, isMarker(record) ? undefined : layout.labelColumns);
   const sequence = sequenceOf(record, picture);
   const isRepeated = record.offset === partition.rejection?.duplicateOf;
   return svg`<g
     class="record cell ${state ?? ""} ${keyClass(record, picture)} ${isRepeated ? "repeated" : ""}"
     role="button"
     tabindex="-1"
-    aria-label=${state ? `${name}, ${text.marks[state]}` : name}
+    aria-label=${state ? `${name}, ${markText(state, picture)}` : name}
     data-shape=${shape.record(record)}
     data-record=${identity(record)}
     data-place="${replica.node} ${partition.index} ${record.offset}"
@@ -123,7 +177,7 @@ function cell(record: RecordView, partition: PartitionView, replica: ReplicaView
   >
     <rect width=${width} height=${height} rx="5" />
     ${CROSSED_OUT.includes(state) ? svg`<line x1="2" y1=${height - 2} x2=${width - 2} y2="2" />` : nothing}
-    <text x=${width / 2} y=${height / 2 - (sequence ? 6 : 0)}>${symbol ?? shortLabel(record, cells, picture.scene, layout.labelColumns)}</text>
+    <text x=${width / 2} y=${height / 2 - (sequence ? 6 : 0)} font-size=${fontSizeOf(label, layout)}>${label}</text>
     ${sequence ? svg`<text class="sequence" x=${width / 2} y=${height / 2 + height / 4}>${sequence}</text>` : nothing}
   </g>`;
 }
@@ -149,14 +203,14 @@ function gap(
 }
 
 function boundary({ kind, label, x, line, left, width }: PlacedBoundary, layout: Layout): SVGTemplateResult {
-  const bottom = layout.rulerHeight + layout.cellHeight;
+  const bottom = layout.rulerHeight + layout.cellHeight + layout.sizesHeight;
   const baseline = bottom + (line + 1) * LABEL_LINE - 2;
   const isBefore = left + width <= x;
   // A bar reaches down to its label only if it cannot cross a label on the way.
   const reachesLabel = layout.labelLines > 0 && line === 0 && (isBefore || left >= x);
   return svg`<g class="boundary ${kind}" data-shape=${shape.boundary(kind)}>
     <title .textContent=${label}></title>
-    <line x1=${x} x2=${x} y1=${layout.rulerHeight - 3} y2=${reachesLabel ? baseline + 1 : bottom + 2} />
+    <line x1=${x} x2=${x} y1=${layout.rulerHeight - 3} y2=${reachesLabel ? baseline + 1 : bottom - layout.sizesHeight + 2} />
     ${
       layout.labelLines
         ? svg`<text x=${isBefore ? left + width : left} y=${baseline} text-anchor=${isBefore ? "end" : "start"}>${label}</text>`

@@ -10,6 +10,9 @@ export const shape = {
   record: (record: RecordView): string => `record ${identity(record)}`,
   partition: (partition: TopicPartition): string => `partition ${partitionName(partition)}`,
   boundary: (kind: BoundaryKind): string => `boundary ${kind}`,
+  /** A gauge or a key on a client's card. */
+  rule: (client: string, id: string | number): string => `rule ${client} ${id}`,
+  level: (client: string, setting: string): string => `level ${client} ${setting}`,
   isr: "isr",
   startOffset: "start offset",
 };

@@ -208,12 +208,15 @@ export function legend({ scene, layout, text: { language } }: Picture): Template
   const states = (Object.keys(SYMBOLS) as RecordState[]).filter((state) =>
     ranges.some((range) => range.state === state),
   );
+  const [limit, ...others] = new Set(
+    scene.partitions.flatMap(({ shares = [] }) => shares.map((share) => share.deliveryCountLimit)),
+  );
   const entry = (state: RecordState): TemplateResult =>
     html`<span class=${TONES[state]}
       ><svg width=${SYMBOL_SIZE} height=${SYMBOL_SIZE} aria-hidden="true">${symbol(state, 0, 0, colorOf(state))}</svg
       >${state === "acquired" ? text.lockLegend : text.states[state]}</span
     >`;
-  return html`${states.map(entry)}${ranges.some(({ deliveryCount }) => deliveryCount > 0) ? html`<span><b>×n</b>${text.deliveries}</span>` : nothing}`;
+  return html`${states.map(entry)}${ranges.some(({ deliveryCount }) => deliveryCount > 0) ? html`<span><b>×n</b>${text.deliveries}${limit && others.length === 0 ? text.deliveryLimit(limit) : ""}</span>` : nothing}`;
 }
 
 /** On a member's card in a live run, whose locks may lie in a gap of a long log. Of a crashed one, what it blocks. */

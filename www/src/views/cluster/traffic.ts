@@ -5,6 +5,7 @@ import { keyed } from "lit/directives/keyed.js";
 
 import type { CellText, ShotMessage } from "../../engine/index.js";
 import { fails, type Phase } from "../../lab/step-animation.js";
+import { fillGauge } from "./gauge.js";
 import { keyClass } from "./keys.js";
 import { shortLabel } from "./labels.js";
 import { route, travel, type End } from "./routes.js";
@@ -12,7 +13,6 @@ import { shape, shapesIn } from "./shapes.js";
 
 /** Of its phase, a message travels for this part, and then stays to be seen. */
 const TRAVEL = { usual: 0.85, failed: 0.45 };
-const LABEL_COLUMNS = 5;
 
 /** The classes that give a message its colour. */
 export function messageClass(message: ShotMessage): string {
@@ -28,7 +28,7 @@ export function traffic(phase: Phase | undefined, cells: CellText, keys: string[
     const more = message.moreRecords > 0 ? html`<span>+${message.moreRecords}</span>` : nothing;
     return html`<svg class="path ${messageClass(message)}"><path /></svg>
       <p class="moving ${messageClass(message)}">
-        ${carried.map((record) => html`<span class="chip ${keyClass(record, { keys })}">${shortLabel(record, cells, undefined, LABEL_COLUMNS)}</span>`)}
+        ${carried.map((record) => html`<span class="chip ${keyClass(record, { keys })}">${shortLabel(record, cells)}</span>`)}
         ${carried.length > 0 ? more : symbol}
       </p>`;
   };
@@ -37,11 +37,11 @@ export function traffic(phase: Phase | undefined, cells: CellText, keys: string[
 }
 
 /** Starts the motion of the messages, or of the timer of a wait. */
-export function moveTraffic(root: ParentNode, { messages = [], ms }: Phase): Animation[] {
+export function moveTraffic(root: ParentNode, { messages = [], wait, ms }: Phase): Animation[] {
   const [layer, column] = [root.querySelector(".traffic"), root.querySelector(".brokers")];
   const timing = { duration: ms, fill: "both" } as const;
   const timer = root.querySelector(".timer");
-  if (timer) return [timer.animate({ scale: ["0 1", "1 1"] }, timing)];
+  if (timer && wait) return [timer.animate({ scale: ["0 1", "1 1"] }, timing), ...fillGauge(root, wait, ms)];
   if (!layer || !column) return [];
 
   const [origin, brokers] = [layer.getBoundingClientRect(), column.getBoundingClientRect()];

@@ -1,6 +1,6 @@
 // What the parts of the Files tab share.
 
-import type { CellText, Directory, FileInfo, FilesFocus } from "../../engine/index.js";
+import type { CellText, Directory, FileInfo, FilesFocus, LessonInfo } from "../../engine/index.js";
 import { grouped } from "../../format.js";
 import type { FilesMessages } from "../../messages/files.js";
 
@@ -20,6 +20,7 @@ export interface Context {
   directory: Directory;
   files: FileInfo[];
   cells: CellText;
+  details: LessonInfo["details"];
   text: FilesMessages;
   /** Absent for a past state of the directory, whose files cannot be opened. */
   go?: (mode: Mode) => void;

@@ -11,6 +11,7 @@ import { FocusKeeper } from "../../focus-keeper.js";
 import { filesMessages, type FilesMessages } from "../../messages/files.js";
 import type { Language } from "../../messages/language.js";
 import { shared } from "../../theme.js";
+import { levelStyles } from "../cluster/gauge.js";
 import { partitionName } from "../cluster/labels.js";
 import { SEGMENTS, fileSize, modeOf, type Context, type LookupKey, type Mode } from "./context.js";
 import { filesStyles } from "./files.css.js";
@@ -49,7 +50,7 @@ export class StepFiles extends LitElement {
   /** Identifies the step whose focus was applied last. */
   #followed = "";
 
-  static override styles = [shared, filesStyles];
+  static override styles = [shared, filesStyles, levelStyles];
 
   constructor() {
     super();
@@ -159,7 +160,14 @@ export class StepFiles extends LitElement {
     if (this.dragging) return html`<p class="drop">${text.drop}</p>`;
     if (!directory) return html`<p class="sentence">${text.noPartitions}</p>`;
     const go = (mode: Mode): void => void (this.mode = mode);
-    const context = { directory, files: directory.files(), cells: this.lesson.cells, text, go };
+    const context = {
+      directory,
+      files: directory.files(),
+      cells: this.lesson.cells,
+      details: this.lesson.details,
+      text,
+      go,
+    };
     const open = (this.#open = openFile(this.mode, context, this.#open));
     return html`<div class="toolbar">
         ${
@@ -179,9 +187,7 @@ export class StepFiles extends LitElement {
     if (mode.show === "lookup") return lookupPicture(mode, context);
     // A running log shows its newest batches.
     if (mode.show !== "compaction")
-      return this.#local
-        ? segmentsPicture(context, 0)
-        : segmentsPicture(context, Infinity, this.#replica?.truncatedBytes);
+      return this.#local ? segmentsPicture(context, 0) : segmentsPicture(context, Infinity, this.#replica);
     if (this.#compaction) return compactionPicture(this.#compaction, context);
     return html`<p class="sentence" role="status">${context.text.notCompacted}</p>`;
   }

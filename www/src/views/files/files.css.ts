@@ -87,6 +87,16 @@ export const filesStyles = css`
     color: var(--_soft);
     font-size: 13px;
   }
+  .lookup {
+    flex: none;
+    min-height: 42px;
+  }
+  .key {
+    padding: 0 3px 2px;
+    border-radius: 3px 3px 0 0;
+    background: var(--_group);
+    color: var(--_ink);
+  }
   .drop {
     display: grid;
     flex: 1;
@@ -130,28 +140,23 @@ export const filesStyles = css`
     position: relative;
     display: grid;
     flex: 1;
-    align-content: safe center;
+    align-content: start;
     min-height: 0;
     overflow: auto;
     scrollbar-width: thin;
   }
   .compaction {
-    grid-template-columns: auto auto;
+    grid-template-columns: auto 1fr;
     gap: 12px;
     align-items: center;
-    justify-content: safe center;
     outline-offset: -2px;
   }
   .cards {
     display: flex;
     flex-wrap: wrap;
-    align-items: center;
-    justify-content: center;
+    align-items: start;
     gap: 8px;
     min-width: 0;
-  }
-  .compaction .cards {
-    justify-content: start;
   }
   .card {
     max-width: 100%;

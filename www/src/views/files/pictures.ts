@@ -2,7 +2,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { BatchInfo, Directory, FileInfo, Lookup } from "../../engine/index.js";
+import type { BatchInfo, Directory, FileInfo, Lookup, ReplicaDirectory } from "../../engine/index.js";
 import type { FilesMessages } from "../../messages/files.js";
 import { fileSize, isSegment, type Context, type Mode } from "./context.js";
 import { hasGap, PAGE_BATCHES, isUnflushed, segmentCard, type Card } from "./segment.js";
@@ -10,7 +10,8 @@ import { hasGap, PAGE_BATCHES, isUnflushed, segmentCard, type Card } from "./seg
 /** The file list leads to the others. */
 const CARDS_MAX = 6;
 
-export function segmentsPicture(context: Context, position: number, truncatedBytes = 0): TemplateResult {
+export function segmentsPicture(context: Context, position: number, replica?: ReplicaDirectory): TemplateResult {
+  const { truncatedBytes = 0, limits } = replica ?? {};
   const { files, text } = context;
   const segments = files.filter(isSegment);
   const sum = (of: (file: FileInfo) => number): number => segments.reduce((total, file) => total + of(file), 0);
@@ -22,7 +23,7 @@ export function segmentsPicture(context: Context, position: number, truncatedByt
   const deleted = files.filter(({ name, baseOffset }) => name.endsWith(".log.deleted") && baseOffset < start);
   const cards = [...deleted, ...segments]
     .slice(-CARDS_MAX)
-    .map((file) => ({ ...card(file, position, context), ...(file === segments.at(-1) && { truncatedBytes }) }));
+    .map((file) => ({ ...card(file, position, context), limits, ...(file === segments.at(-1) && { truncatedBytes }) }));
   if (truncatedBytes > 0) sentence = text.summaryTruncated(segments.length, size, fileSize(truncatedBytes));
   return html`<p class="sentence">${segments.length > 0 ? sentence : text.noSegments}</p>
     ${picture(cards, context)} ${legend(cards, text)}`;
@@ -59,7 +60,7 @@ export function lookupPicture(mode: Extract<Mode, { show: "lookup" }>, context: 
           )}
         </ol>`
       : html`<p class="sentence">${text.lookup[lookup ? "target" : "missing"][by](value)}</p>`;
-  return html`<div role="status">${heading}</div>
+  return html`<div class="lookup" role="status">${heading}</div>
     ${picture(cards, context)} ${legend(cards, text)}`;
 }
 
@@ -82,7 +83,7 @@ export interface Compaction {
   after: Directory;
 }
 
-export function compactionPicture({ before, after }: Compaction, { cells, text }: Context): TemplateResult {
+export function compactionPicture({ before, after }: Compaction, { cells, details, text }: Context): TemplateResult {
   const removed = (batch: BatchInfo): number[] => {
     const lookup = after.findOffset(batch.baseOffset);
     const kept = lookup && after.page(lookup.segment, lookup.found.position, 1).batches[0];
@@ -91,9 +92,16 @@ export function compactionPicture({ before, after }: Compaction, { cells, text }
     return offsets.filter((offset) => !kept?.records.some((record) => record.offset === offset));
   };
   const states = [before, after].map((directory) => {
-    const context = { directory, files: directory.files(), cells, text };
+    const context = { directory, files: directory.files(), cells, details, text };
     const segments = context.files.filter(isSegment).slice(0, CARDS_MAX);
-    const cards = segments.map((file) => ({ ...card(file, 0, context), ...(directory === before && { removed }) }));
+    const cards = segments.map((file): Card => {
+      const plain = card(file, 0, context);
+      return {
+        ...plain,
+        ...(directory === before && { removed }),
+        ...(plain.state === "active" && { note: text.neverCompacted }),
+      };
+    });
     return { context, cards };
   });
   return html`<div class="picture compaction" tabindex="0" role="group" aria-label=${text.lastCompaction}>
@@ -160,7 +168,13 @@ function legend(cards: Card[], { legend: text }: FilesMessages): TemplateResult 
       any((batch, { removed }) => removed?.(batch).length),
       "removed",
       "ab",
-      text.removed,
+      text.removedByCompaction,
+    )}
+    ${item(
+      any(({ records }, { removed }) => removed && records.some(({ value }) => value === undefined)),
+      "symbol",
+      "null",
+      text.tombstone,
     )}
     ${item(cards.some(hasGap), "gap", "", text.gap)}
   </p>`;

@@ -3,8 +3,10 @@
 import { html, nothing, type TemplateResult } from "lit";
 import { classMap } from "lit/directives/class-map.js";
 
-import type { BatchInfo, CellText, FileInfo, RecordInfo, SegmentPage } from "../../engine/index.js";
+import type { BatchInfo, CellText, FileInfo, RecordInfo, SegmentLimits, SegmentPage } from "../../engine/index.js";
+import { keyLabel } from "../cluster/keys.js";
 import { fileSize, type Context } from "./context.js";
+import { limitsOf } from "./limits.js";
 
 /** Batches that are drawn of one segment. */
 export const PAGE_BATCHES = 16;
@@ -29,6 +31,8 @@ export interface Card extends Emphasis {
   chosen?: boolean | undefined;
   /** What recovery has cut from its end. */
   truncatedBytes?: number;
+  note?: string;
+  limits?: SegmentLimits | undefined;
 }
 
 export function segmentCard(card: Card, context: Context): TemplateResult {
@@ -64,6 +68,7 @@ export function segmentCard(card: Card, context: Context): TemplateResult {
           : nothing
       }
     </footer>
+    ${card.limits && limitsOf(card, card.limits, text)}
   </section>`;
 }
 
@@ -107,6 +112,7 @@ export function strip(card: Card, context: Context): TemplateResult {
           </span>`
         : nothing
     }
+    ${card.note && html`<span class="nothing">${card.note}</span>`}
     ${total === 0 && !damage ? html`<span class="nothing">${text.empty}</span>` : nothing}
   </div>`;
 }
@@ -133,15 +139,20 @@ export function isUnflushed(batch: BatchInfo, file: FileInfo): boolean {
   return !file.isTemporary && batch.position + batch.size > file.flushed;
 }
 
-function batchButton(batch: BatchInfo, card: Card, { cells, text, go }: Context, open: () => void): TemplateResult {
+function batchButton(
+  batch: BatchInfo,
+  card: Card,
+  { cells, details, text, go }: Context,
+  open: () => void,
+): TemplateResult {
   const { position, size, baseOffset, lastOffset, records, recordCount, commits, isCrcValid } = batch;
   const { scanned, timestamps } = card;
   const [unflushed, removed] = [isUnflushed(batch, card.file), card.removed?.(batch) ?? []];
-  const cell = (offset: number | string, label: string, classes = {}): TemplateResult =>
+  const cell = (offset: unknown, label: string, classes = {}): TemplateResult =>
     html`<span class=${classMap({ record: true, ...classes })}><i>${offset}</i><b>${label}</b></span>`;
   const content = records.flatMap((record, index) => [
     gap((records[index - 1]?.offset ?? baseOffset - 1) + 1, record.offset),
-    cell(record.offset, label(record, cells), {
+    cell(html`${record.offset}${keyTab(keyLabel(record, details))}`, label(record, cells), {
       removed: removed.includes(record.offset),
       tombstone: record.value === undefined,
     }),
@@ -178,6 +189,8 @@ function batchButton(batch: BatchInfo, card: Card, { cells, text, go }: Context,
     >
   </button>`;
 }
+
+const keyTab = (key: string | undefined): unknown => key && html` <span class="key">${key}</span>`;
 
 function label({ key = "null", value = "null" }: RecordInfo, cells: CellText): string {
   return { key, value, both: `${key}=${value}` }[cells];

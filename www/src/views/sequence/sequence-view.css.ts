@@ -20,6 +20,13 @@ export const sequenceStyles = css`
     font-size: 12px;
     color: var(--_soft);
   }
+  .wait-text {
+    flex: 1;
+    color: var(--_warn);
+    line-height: 14px;
+    text-align: end;
+    overflow-wrap: anywhere;
+  }
   .step-fields {
     display: flex;
     flex-wrap: wrap;

@@ -7,9 +7,10 @@ import { repeat } from "lit/directives/repeat.js";
 
 import { isFailure, laneName, markSentence, markText, type MarkRun } from "../../captions.js";
 import { customElement } from "../../custom-element.js";
-import type { Position, Scope, SequenceView, Session, StepFrame, TimelineInfo } from "../../engine/index.js";
+import type { Position, Scene, Scope, SequenceView, Session, StepFrame, TimelineInfo } from "../../engine/index.js";
 import { clock, duration, seconds } from "../../format.js";
 import { command } from "../../lab/commands.js";
+import { clusterMessages } from "../../messages/cluster.js";
 import type { Language } from "../../messages/language.js";
 import { sequenceMessages } from "../../messages/sequence.js";
 import { shortNamesIn, shortText } from "../../short-name.js";
@@ -19,6 +20,7 @@ import { placeColumns, placeHeadings, type Column } from "./columns.js";
 import { entriesOf } from "./entries.js";
 import { LINE_PX, layOut, type Arrow, type Layout } from "./layout.js";
 import { pagesStartUs } from "./pages.js";
+import { rolesOf } from "./roles.js";
 import { LABEL_FONT_PX, NAME_FONT_PX, sequenceStyles } from "./sequence-view.css.js";
 import { BASELINE_PX, arrowShape, gapShape, labelShape, outageShape, tooltip, trafficClass } from "./shapes.js";
 import { stepFields } from "./step-fields.js";
@@ -40,6 +42,10 @@ export class StepSequence extends LitElement {
   @property({ attribute: false }) stored: SequenceView | undefined;
   /** The frame that a lesson's step selects. */
   @property({ attribute: false }) stepFrame: StepFrame | undefined;
+  /** At a step, it gives the brokers' headings their roles. */
+  @property({ attribute: false }) scene: Scene | undefined;
+  /** What the step has waited for. It takes the place of the hint. */
+  @property({ attribute: false }) wait: string | undefined;
   @property({ attribute: false }) timeline!: TimelineInfo;
   @property({ attribute: false }) position!: Position;
   @property({ attribute: false }) fold = true;
@@ -216,7 +222,9 @@ export class StepSequence extends LitElement {
           />
           ${text.background}
         </label>
-        <span>${layout?.points.length === 0 ? text.empty : text.hint}</span>
+        <span class=${this.wait ? "wait-text" : ""}
+          >${this.wait ?? (layout?.points.length === 0 ? text.empty : text.hint)}</span
+        >
       </div>
     `;
   }
@@ -237,7 +245,9 @@ export class StepSequence extends LitElement {
 
   /** A shared column is headed by the client that occupies it at the top of the viewport. */
   #headings(layout: Layout): TemplateResult {
-    const name = (lane: number): string => this.#shortLaneName(lane);
+    const roles = this.scene && rolesOf(this.scene, clusterMessages[this.language]);
+    const name = (lane: number): string =>
+      [this.#shortLaneName(lane), roles?.get(this.timeline.lanes[lane]?.name ?? "") ?? []].flat().join(" · ");
     const headings = placeHeadings(this.#columns, (lane) => this.#fonts?.name.width(name(lane)) ?? 0, this.width);
     const rows = Math.max(0, ...headings.map(({ row }) => row)) + 1;
     const height = rows * LINE_PX + 4;

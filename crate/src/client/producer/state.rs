@@ -1,0 +1,47 @@
+//! A producer's identity, and what decides its next batch and partition, for the page.
+
+use super::Producer;
+use super::batch::ProducerBatch;
+use super::idempotence::ProducerIdAndEpoch;
+use crate::client::config::ProducerConfig;
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct BatchFill {
+    pub bytes: u64,
+    pub age_ms: i64,
+    pub is_sent: bool,
+}
+
+impl BatchFill {
+    pub(super) fn of(batch: &ProducerBatch, now_ms: i64) -> BatchFill {
+        BatchFill { bytes: batch.size_in_bytes(), age_ms: now_ms - batch.created_ms, is_sent: batch.is_closed() }
+    }
+}
+
+/// With regard to one topic.
+pub(crate) struct ProducerState<'a> {
+    pub config: &'a ProducerConfig,
+    /// Of any topic.
+    pub batch: Option<BatchFill>,
+    /// As far as its metadata knows.
+    pub partition_count: Option<i32>,
+    /// The partition for records without a key, and the bytes that it has got.
+    pub sticky: Option<(i32, u64)>,
+}
+
+impl Producer {
+    /// `None` until it has got them.
+    pub fn id_and_epoch(&self) -> Option<(i64, i16)> {
+        let id = self.idempotence.as_ref()?.id;
+        (id != ProducerIdAndEpoch::NONE).then_some((id.producer_id, id.epoch))
+    }
+
+    pub fn state(&self, topic: &str, now_ms: i64) -> ProducerState<'_> {
+        ProducerState {
+            config: &self.config,
+            batch: self.accumulator.batch_fill(now_ms),
+            partition_count: self.network.metadata.partition_count(topic),
+            sticky: self.accumulator.sticky(topic).and_then(|sticky| sticky.progress()),
+        }
+    }
+}

@@ -1,0 +1,153 @@
+//! How near a client is to the limits, in bytes or in time, that decide what it does next.
+
+use serde::Serialize;
+
+use super::clients::is_blocked;
+use crate::config::topic_key;
+use crate::experiment::{Detail, Presentation};
+use crate::history::accumulated::Sender;
+use crate::history::observer::Observer;
+use crate::history::state::{node_of, servers};
+use crate::history::status::Status;
+use crate::history::story::{FrameKind, FrameRow, since};
+use crate::node::TopicPartition;
+use crate::record::Compression;
+use crate::sim::ProcessId;
+use crate::wire::frame::without_prefix;
+use crate::wire::messages::fetch::{FetchRequest, FetchResponse};
+use crate::wire::{ApiKey, Records, RequestFrame, decode_response};
+
+/// The first of its levels that reaches its limit decides.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub(crate) struct Gauge {
+    kind: GaugeKind,
+    /// The sticky one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    partition: Option<TopicPartition>,
+    bytes: Vec<Level>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ms: Option<Level>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum GaugeKind {
+    OpenBatch,
+    SentBatch,
+    StickyPartition,
+    /// Of the last record that was sent.
+    RecordSize,
+    HeldFetch,
+    CompletedFetch,
+    /// There are records to read, but the consumer is not in `poll()`.
+    UnpolledFetch,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub(crate) struct Level {
+    setting: &'static str,
+    value: i64,
+    limit: i64,
+}
+
+fn level(setting: &'static str, value: i64, limit: impl Into<i64>) -> Level {
+    // `linger.ms` can be larger than a number of JavaScript.
+    Level { setting, value, limit: limit.into().min(i32::MAX.into()) }
+}
+
+pub(super) fn of(observer: &Observer<'_>, client: usize, presentation: &Presentation) -> Vec<Gauge> {
+    let shown = presentation.details.0.iter().filter_map(|detail| match detail {
+        Detail::Partitioner | Detail::Batching | Detail::SizeLimits => of_producer(observer, client, *detail),
+        Detail::FetchWait => fetch(observer, client),
+        _ => None,
+    });
+    shown.collect()
+}
+
+fn of_producer(observer: &Observer<'_>, client: usize, detail: Detail) -> Option<Gauge> {
+    let lab = observer.snapshot.lab;
+    let send = observer.history.sends.recent().iter().rfind(|send| send.sender == Some(Sender::Client(client)))?;
+    let producer = lab.running_client(client)?.producer_state(&send.topic, lab.world().now())?;
+    let config = producer.config;
+    let of_batch_size = |bytes: u64| vec![level("batch.size", bytes.cast_signed(), config.batch_size)];
+    match detail {
+        Detail::Partitioner => producer.sticky.map(|(partition, bytes)| Gauge {
+            kind: GaugeKind::StickyPartition,
+            partition: Some(TopicPartition { topic: send.topic.clone(), partition }),
+            bytes: of_batch_size(bytes),
+            ms: None,
+        }),
+        Detail::Batching => producer.batch.map(|batch| Gauge {
+            kind: if batch.is_sent { GaugeKind::SentBatch } else { GaugeKind::OpenBatch },
+            partition: None,
+            bytes: of_batch_size(batch.bytes),
+            ms: Some(level("linger.ms", batch.age_ms, config.linger_ms)),
+        }),
+        _ => {
+            let mut bytes = vec![level("max.request.size", send.bytes as i64, config.max_request_size)];
+            // The topic's limit applies to a record that has reached a batch, after compression.
+            if let Some(at) = send.partition.as_ref().filter(|_| config.compression == Compression::NONE) {
+                let configs = servers(lab)
+                    .find_map(|(_, server)| Some(server.metadata()?.topic_configs(&at.topic, server.config())));
+                let limit = configs.map(|configs| configs.get(topic_key!("max.message.bytes" as i32)));
+                bytes.extend(limit.map(|limit| level("max.message.bytes", send.bytes as i64, limit)));
+            }
+            Some(Gauge { kind: GaugeKind::RecordSize, partition: None, bytes, ms: None })
+        }
+    }
+}
+
+/// The consumer's last Fetch that has reached a broker.
+fn fetch(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
+    let snapshot = observer.snapshot;
+    let (lab, story) = (snapshot.lab, snapshot.story);
+    let lane = story.lanes.iter().position(|lane| lane.client == Some(client))?;
+    let has_arrived = |frame: &FrameRow| frame.delivered_in().is_some_and(|event| event < snapshot.ordinal);
+    let fetches = || {
+        let frames = story.frames.iter().rev();
+        frames.filter(|frame| frame.event < snapshot.ordinal && ApiKey(frame.api_key) == ApiKey::FETCH)
+    };
+    let request =
+        fetches().find(|frame| frame.kind == FrameKind::Request && frame.from == lane && has_arrived(frame))?;
+    let response = fetches().take_while(|frame| frame.event > request.event).find(|frame| {
+        frame.kind == FrameKind::Response
+            && (frame.conn, frame.correlation_id) == (request.conn, request.correlation_id)
+    });
+    let unread = unread_bytes(observer, client, story.lanes.get(request.to)?.process);
+    let (kind, bytes, until_us) = match response {
+        None if observer.client_status(client) != Status::Running => return None,
+        None => (GaugeKind::HeldFetch, unread, since(lab.begun()?, lab.world().now())),
+        Some(frame) => {
+            let payload = without_prefix(&snapshot.frame_bytes(frame)?);
+            let (_, body) = decode_response::<FetchResponse>(&payload, frame.api_version).ok()?;
+            let partitions = body.responses.iter().flat_map(|topic| &topic.partitions);
+            let bytes = partitions.flat_map(|partition| &partition.records).map(Records::size_in_bytes).sum();
+            let is_unpolled = unread > 0 && !is_blocked(observer, client);
+            (if is_unpolled { GaugeKind::UnpolledFetch } else { GaugeKind::CompletedFetch }, bytes, frame.sent)
+        }
+    };
+    let body: FetchRequest = RequestFrame::new(without_prefix(&snapshot.frame_bytes(request)?)).ok()?.read()?;
+    Some(Gauge {
+        kind,
+        partition: None,
+        bytes: vec![level("fetch.min.bytes", bytes.cast_signed(), body.min_bytes)],
+        ms: Some(level("fetch.max.wait.ms", (until_us - request.end) / 1000, body.max_wait_ms)),
+    })
+}
+
+/// Of the batches that the consumer can read next in the partitions that this broker leads.
+fn unread_bytes(observer: &Observer<'_>, client: usize, broker: ProcessId) -> u64 {
+    let is_read_committed =
+        observer.config(client).get("isolation.level").is_some_and(|level| level == "read_committed");
+    let in_partition = |(partition, position): (TopicPartition, i64)| {
+        let log = observer.logs().partitions.get(&partition)?.reference();
+        let end = if is_read_committed { log.last_stable_offset() } else { log.high_watermark };
+        let batches = log.batches.iter().filter(|batch| (position..end).contains(&batch.last_offset()));
+        let bytes: u64 = batches.map(|batch| batch.size_in_bytes()).sum();
+        (node_of(observer.snapshot.lab, broker) == Some(log.node)).then_some(bytes)
+    };
+    observer.positions(client).into_iter().filter_map(in_partition).sum()
+}

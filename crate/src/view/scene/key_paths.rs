@@ -1,0 +1,77 @@
+//! The rule by which a producer selects the partition of each key that it has sent.
+
+use serde::Serialize;
+
+use crate::client::{key_hash, partition_for_key};
+use crate::history::accumulated::{KEPT_BYTES_MAX, Send, Sender};
+use crate::history::observer::Observer;
+use crate::node::TopicPartition;
+use crate::record::payload::display_text;
+use crate::script::program::plugins::To;
+
+/// What fits on a card. They are the first keys, so that each keeps its line.
+const KEYS_MAX: usize = 4;
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub(crate) struct KeyPath {
+    key: String,
+    rule: KeyRule,
+    partition: TopicPartition,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+pub(crate) enum KeyRule {
+    /// `count` is the number of partitions that the producer knows now.
+    Hash {
+        hash: i32,
+        count: i32,
+    },
+    /// A rule of a script's partitioner; likewise `HashOver`.
+    Fixed,
+    HashOver {
+        partitions: Vec<i32>,
+    },
+    RoundRobin,
+    /// The record or a Java partitioner has named it.
+    Program,
+}
+
+pub(super) fn of(observer: &Observer<'_>, client: usize) -> Vec<KeyPath> {
+    let mut latest: Vec<&Send> = Vec::new();
+    for send in observer.history.sends.recent() {
+        if send.sender != Some(Sender::Client(client)) || send.key.is_none() || send.partition.is_none() {
+            continue;
+        }
+        match latest.iter().position(|known| (&known.topic, &known.key) == (&send.topic, &send.key)) {
+            Some(index) => latest[index] = send,
+            None if latest.len() < KEYS_MAX => latest.push(send),
+            None => {}
+        }
+    }
+    latest.into_iter().filter_map(|send| path(observer, client, send)).collect()
+}
+
+fn path(observer: &Observer<'_>, client: usize, send: &Send) -> Option<KeyPath> {
+    let lab = observer.snapshot.lab;
+    // The history has only the start of a longer key.
+    let key = send.key.as_deref().filter(|key| key.len() < KEPT_BYTES_MAX)?;
+    let producer = lab.running_client(client)?.producer_state(&send.topic, lab.world().now())?;
+    let script = lab.experiment().program_of(&lab.experiment().clients.get(client)?.name);
+    let mut partition = send.partition.clone()?;
+    let rule = match script.and_then(|script| script.partitioner.as_ref()?.rule_for(Some(key))) {
+        _ if send.has_partition => KeyRule::Program,
+        Some((_, To::Partition(_))) => KeyRule::Fixed,
+        Some((_, To::Hash(partitions))) => KeyRule::HashOver { partitions: partitions.clone() },
+        None if producer.config.round_robin => KeyRule::RoundRobin,
+        None if producer.config.ignore_keys => return None,
+        None => {
+            let count = producer.partition_count?;
+            partition.partition = partition_for_key(key, count);
+            KeyRule::Hash { hash: key_hash(key), count }
+        }
+    };
+    Some(KeyPath { key: display_text(key), rule, partition })
+}
