@@ -49,7 +49,9 @@ impl Library {
                 let mut contexts = vec![Context::default(); sources.len()];
                 contexts[0] = context(&listings.outlines[0]);
                 listings
-                    .translate(&contexts, &mut |units| compiler::complete(units, &sources).map(|all| found = all))
+                    .translate(&contexts, &mut |library, units| {
+                        compiler::complete(library, units, &sources).map(|all| found = all)
+                    })
                     .ok();
                 break;
             }

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::compiler::{self, Error, Unresolved, Usage};
+use super::compiler::{self, Declarations, Error, Unresolved, Usage};
 use super::correction::{Correction, add_imports, correct};
 use super::fragment::{Completed, Context, Listing, split_public_classes};
 use super::syntax::tree::{Access, Position, Unit};
@@ -41,8 +41,15 @@ impl CompileError {
     }
 }
 
-/// The class library, parsed once for every compilation.
+/// The class library, parsed and resolved once for every compilation.
 pub(crate) struct Library {
+    names: Vec<String>,
+    declarations: Declarations,
+}
+
+/// Takes the library's files one at a time, so that a page can yield between them.
+#[derive(Default)]
+pub(crate) struct LibraryBuilder {
     names: Vec<String>,
     units: Vec<Unit>,
 }
@@ -55,26 +62,32 @@ pub(crate) struct Listings<'a> {
     pub outlines: Vec<Outline<'a>>,
 }
 
-type Backend<'a> = dyn FnMut(&[&Unit]) -> Result<(), Vec<Error>> + 'a;
+type Backend<'a> = dyn FnMut(&Declarations, &[Unit]) -> Result<(), Vec<Error>> + 'a;
 
-impl Library {
-    /// From the name and text of each file.
-    pub fn parse<'a>(files: impl Iterator<Item = (&'a str, &'a str)>) -> Result<Library, Message> {
-        let mut library = Library { names: Vec::new(), units: Vec::new() };
-        for (file, text) in files {
-            let failed = |SyntaxError { at, message }| message!("java-library-error", file, line = at.line, message);
-            library.units.push(match file {
-                "steplog/absent.txt" => Unit { absent: Some(text.into()), ..Unit::default() },
-                _ => syntax::parse(text, &[]).map_err(failed)?,
-            });
-            library.names.push(file.to_string());
-        }
-        Ok(library)
+impl LibraryBuilder {
+    pub fn parse(&mut self, file: String, text: &str) -> Result<(), Message> {
+        let failed = |SyntaxError { at, message }| message!("java-library-error", file, line = at.line, message);
+        self.units.push(match file.as_str() {
+            "steplog/absent.txt" => Unit { absent: Some(text.into()), ..Unit::default() },
+            _ => syntax::parse(text, &[]).map_err(failed)?,
+        });
+        self.names.push(file);
+        Ok(())
     }
 
+    pub fn build(self) -> Result<Library, Message> {
+        let LibraryBuilder { names, units } = self;
+        let declarations = Declarations::of(units).map_err(|Error { unit, at, message, .. }| {
+            message!("java-library-error", file = names.get(unit).map_or("", String::as_str), line = at.line, message)
+        })?;
+        Ok(Library { names, declarations })
+    }
+}
+
+impl Library {
     /// The package and name of each top-level class that a program can use.
     pub fn public_classes(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.units.iter().filter(|unit| !unit.package.starts_with(INTERNAL_PACKAGE)).flat_map(|unit| {
+        self.declarations.units().iter().filter(|unit| !unit.package.starts_with(INTERNAL_PACKAGE)).flat_map(|unit| {
             let public = unit.classes.iter().filter(|class| class.modifiers.access == Access::Public);
             public.map(|class| (unit.package.as_str(), &*class.name))
         })
@@ -87,7 +100,7 @@ impl Library {
     /// Fails with their syntax errors.
     pub fn read<'a>(&'a self, sources: &'a [Source]) -> Result<Listings<'a>, Vec<CompileError>> {
         let mut outlines =
-            all(self.units.len(), sources.iter().map(Outline::of)).map_err(|errors| self.report(errors, &[]))?;
+            all(self.names.len(), sources.iter().map(Outline::of)).map_err(|errors| self.report(errors, &[]))?;
         if outlines.iter().map(|outline| outline.tokens.len()).sum::<usize>() > TOKENS_MAX {
             return Err(CompileError::at_start(message!("java-too-complex")));
         }
@@ -126,7 +139,7 @@ impl Library {
     fn locate(&self, Error { unit, at: Position { line, column }, message, unresolved, .. }: &Error) -> CompileError {
         let (source, line, column, message) = match self.names.get(*unit) {
             Some(file) => (0, 1, 1, message!("java-library-error", file, line, message)),
-            None => (unit - self.units.len(), *line, *column.max(&1), message.clone()),
+            None => (unit - self.names.len(), *line, *column.max(&1), message.clone()),
         };
         CompileError { source, line, column, message, correction: None, unresolved: unresolved.clone() }
     }
@@ -135,24 +148,27 @@ impl Library {
 impl Listings<'_> {
     pub fn check(&self, contexts: &[Context]) -> (Usage, Vec<CompileError>) {
         let mut usage = Usage::default();
-        let result = self.translate(contexts, &mut |units| compiler::check(units, self.sources, &mut usage));
+        let result =
+            self.translate(contexts, &mut |library, units| compiler::check(library, units, self.sources, &mut usage));
         (usage, result.err().unwrap_or_default())
     }
 
     /// `None` if it has neither a `main` nor statements of its own.
     pub fn compile(&self, contexts: &[Context]) -> Result<Option<Bytecode>, Vec<CompileError>> {
         let mut code = None;
-        self.translate(contexts, &mut |units| compiler::compile(units, self.sources).map(|found| code = found))?;
+        self.translate(contexts, &mut |library, units| {
+            compiler::compile(library, units, self.sources).map(|found| code = found)
+        })?;
         Ok(code)
     }
 
     /// Each source as a file that javac accepts, if it compiles.
     pub fn whole_files(&self, contexts: &[Context]) -> Result<Vec<Source>, Vec<CompileError>> {
-        let files = self.translate(contexts, &mut |_| Ok(()))?;
+        let files = self.translate(contexts, &mut |_, _| Ok(()))?;
         Ok(files.into_iter().flat_map(|file| split_public_classes(file.name, &syntax::for_javac(&file.text))).collect())
     }
 
-    /// Completes the sources to files, and returns those. `compile` gets their trees after the library's.
+    /// Completes the sources to files, and returns those. `compile` gets their trees.
     pub(super) fn translate(
         &self,
         contexts: &[Context],
@@ -163,8 +179,8 @@ impl Listings<'_> {
         let listings: Vec<Listing<'_>> = sources.iter().zip(outlines).map(listing).collect();
         let completed: Vec<Completed> =
             listings.iter().zip(contexts).map(|(one, context)| one.complete(context)).collect();
-        all(library.units.len(), completed.iter().map(|one| syntax::parse(&one.file.text, &one.origins)))
-            .and_then(|units| compile(&Vec::from_iter(library.units.iter().chain(&units))))
+        all(library.names.len(), completed.iter().map(|one| syntax::parse(&one.file.text, &one.origins)))
+            .and_then(|units| compile(&library.declarations, &units))
             .map_err(|errors| library.report(errors, &listings))?;
         Ok(completed.into_iter().map(|one| one.file).collect())
     }
@@ -201,15 +217,18 @@ mod tests {
     use crate::java::syntax::tree::ClassDeclaration;
 
     fn library() -> Library {
-        let files = crate::java_library::files().unwrap();
-        Library::parse(files.iter().map(|(name, text)| (name.as_str(), text.as_str()))).unwrap()
+        let mut builder = LibraryBuilder::default();
+        crate::java_library::files().unwrap().into_iter().for_each(|(name, text)| builder.parse(name, &text).unwrap());
+        builder.build().unwrap()
     }
 
     #[test]
     fn each_library_class_has_a_file_of_its_name_in_the_directory_of_its_package() {
-        let Library { names, units } = library();
+        let Library { names, declarations } = library();
         assert!(!names.is_empty());
-        for (path, Unit { package, classes, .. }) in names.iter().zip(&units).filter(|(_, it)| it.absent.is_none()) {
+        for (path, Unit { package, classes, .. }) in
+            names.iter().zip(declarations.units()).filter(|(_, it)| it.absent.is_none())
+        {
             let [class] = &classes[..] else { panic!("{path} must declare one top-level class") };
             let full = format!("/{}/{}.java", package.replace('.', "/"), class.name);
             assert!(path.contains('/') && full.ends_with(&format!("/{path}")), "{path} must be the end of {full}");
@@ -244,7 +263,8 @@ mod tests {
         let listed: Vec<_> =
             code.classes.iter().filter(|one| one.factory.is_some()).map(|one| &*one.simple_name).collect();
         assert!(listed.contains(&"Serializer"));
-        for ClassDeclaration { name, superclass, interfaces, .. } in library.units.iter().flat_map(|unit| &unit.classes)
+        for ClassDeclaration { name, superclass, interfaces, .. } in
+            library.declarations.units().iter().flat_map(|unit| &unit.classes)
         {
             let is_plugin = superclass.iter().chain(interfaces).any(|base| listed.iter().any(|plugin| base.is(plugin)));
             assert!(!is_plugin || listed.contains(&&**name), "add {name} to steplog/Plugins.java");

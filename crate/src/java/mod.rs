@@ -26,7 +26,7 @@ pub(crate) use self::compiler::{Reference, ReferenceKind, Role, Unresolved, Usag
 pub(crate) use self::completion::Completion;
 pub(crate) use self::correction::Correction;
 pub(crate) use self::dependencies::{OtherListings, is_only_classes};
-pub(crate) use self::driver::{CompileError, Library, Listings, offer_repair};
+pub(crate) use self::driver::{CompileError, Library, LibraryBuilder, Listings, offer_repair};
 pub(crate) use self::fragment::{Context, Inserted};
 pub(crate) use self::junit::{test_refusal, test_statements};
 pub use self::machine::Location;

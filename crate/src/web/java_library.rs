@@ -20,6 +20,12 @@ pub fn set_java_library(library: Ts<JavaLibrary>) -> super::Result {
     Ok(())
 }
 
+/// Does a short step of what the first compilation would do. Returns whether nothing is left.
+#[wasm_bindgen(js_name = prepareJavaLibrary)]
+pub fn prepare_java_library() -> super::Result<bool> {
+    Ok(crate::experiment::java::prepare_library()?)
+}
+
 /// As the native `java_library::files`. They are parsed once, so it hands them over.
 pub(crate) fn files() -> Option<Vec<(String, String)>> {
     FILES.take()

@@ -2,13 +2,14 @@
 //!
 //! Results are cached, because a replay executes the control that started a program again.
 
-use std::cell::{OnceCell, RefCell};
+use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::sync::{Arc, OnceLock};
 
 use super::Config;
 use super::customary::{Analysis, Customs, Runtime, client_kind, plain_context};
 use super::demos::{Demo, demos};
+use super::library::with_library;
 use super::settings::{ListedSetting, listed_settings};
 use crate::experiment::ClientKind;
 use crate::java::{Bytecode, CompileError, Completion, Library, Source, offer_repair};
@@ -25,7 +26,6 @@ const KINDS: [ClientKind; 3] = [ClientKind::Consumer, ClientKind::ShareConsumer,
 type Compiled = Result<Arc<Compilation>, Vec<CompileError>>;
 
 thread_local! {
-    static LIBRARY: OnceCell<Library> = const { OnceCell::new() };
     /// The newest first.
     static CACHE: RefCell<VecDeque<(Arc<Input>, Compiled)>> = const { RefCell::new(VecDeque::new()) };
 }
@@ -105,17 +105,6 @@ impl Compilation {
 
 fn no_main() -> Vec<CompileError> {
     CompileError::at_start(message!("file-java-no-main"))
-}
-
-pub(super) fn with_library<T>(read: impl FnOnce(&Library) -> T) -> Result<T, Message> {
-    LIBRARY.with(|cell| match cell.get() {
-        Some(library) => Ok(read(library)),
-        None => {
-            let files = crate::java_library::files().ok_or_else(|| message!("file-java-no-library"))?;
-            let library = Library::parse(files.iter().map(|(name, text)| (name.as_str(), text.as_str())))?;
-            Ok(read(cell.get_or_init(|| library)))
-        }
-    })
 }
 
 /// The first file is the program. The customary `props` have `config`.

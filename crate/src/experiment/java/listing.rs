@@ -5,8 +5,9 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use super::Config;
-use super::compiler::{Compilation, compile, with_library};
+use super::compiler::{Compilation, compile};
 use super::demos::Demo;
+use super::library::with_library;
 use super::settings::ListedSetting;
 use super::supply::{SuppliedName, supply};
 use crate::experiment::ClientKind;

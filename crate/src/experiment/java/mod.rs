@@ -4,6 +4,7 @@ mod binding;
 mod compiler;
 mod customary;
 mod demos;
+mod library;
 mod listing;
 mod settings;
 mod supply;
@@ -14,6 +15,8 @@ pub(crate) use self::compiler::completions;
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use self::compiler::library_classes;
 pub(crate) use self::compiler::{Compilation, can_be_drawn_as, executable, jvm_files};
+#[cfg(target_arch = "wasm32")]
+pub(crate) use self::library::prepare_library;
 pub use self::listing::JavaCheck;
 pub(crate) use self::listing::needed;
 pub(crate) use self::supply::first_line;

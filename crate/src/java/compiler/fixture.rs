@@ -31,8 +31,8 @@ pub struct Fixture<'a> {
 /// The program is `interface Test` with these members.
 pub fn with_members(members: &str, test: impl FnOnce(Fixture<'_>)) {
     let units = [LIBRARY, &format!("interface Test {{ {members} }}")].map(|text| parse(text, &[]).unwrap());
-    let (units, no_members) = (units.each_ref(), ClassDeclaration::default());
-    let symbols = Symbols::new(&units, 1, &no_members).unwrap();
+    let no_members = ClassDeclaration::default();
+    let symbols = Symbols::of_library(&units[..1], &no_members).unwrap().with_program(&units[1..]).unwrap();
     test(Fixture { symbols: &symbols, place: symbols.inside(symbols.required("", "Test").unwrap()) });
 }
 

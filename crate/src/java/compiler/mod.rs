@@ -35,10 +35,35 @@ use super::syntax::tree::{ClassDeclaration, Name, Position, Unit};
 use crate::message::{Message, message};
 use crate::sorting::SharedSort;
 
+self_cell::self_cell!(
+    /// The library's syntax trees and its symbols, which every compilation starts from.
+    pub(super) struct Declarations {
+        owner: (Vec<Unit>, ClassDeclaration),
+        #[covariant]
+        dependent: Symbols,
+    }
+);
+
+impl Declarations {
+    pub fn of(units: Vec<Unit>) -> Checked<Declarations> {
+        Declarations::try_new((units, ClassDeclaration::default()), |(units, no_members)| {
+            Symbols::of_library(units, no_members)
+        })
+    }
+
+    pub fn units(&self) -> &[Unit] {
+        &self.borrow_owner().0
+    }
+}
+
 /// Finds a program's errors. It is much faster than [`compile`], because it compiles no function of the library.
-pub(super) fn check(units: &[&Unit], files: &[Source], usage: &mut Usage) -> Result<(), Vec<Error>> {
-    let no_members = ClassDeclaration::default();
-    let mut compiler = Compiler::new(units, files, &no_members)?;
+pub(super) fn check(
+    library: &Declarations,
+    units: &[Unit],
+    files: &[Source],
+    usage: &mut Usage,
+) -> Result<(), Vec<Error>> {
+    let mut compiler = Compiler::new(library, units, files)?;
     compiler.findings.flow = DataFlow::recording();
     compiler.compile_reachable(Scope::Program);
     let (symbols, mut references) = (&compiler.symbols, std::mem::take(&mut compiler.findings.references));
@@ -55,10 +80,13 @@ pub(super) fn check(units: &[&Unit], files: &[Source], usage: &mut Usage) -> Res
     compiler.report()
 }
 
-/// The last of `units` are those of `files`. The first file's `main` starts the program, if it has one.
-pub(super) fn compile(units: &[&Unit], files: &[Source]) -> Result<Option<Bytecode>, Vec<Error>> {
-    let no_members = ClassDeclaration::default();
-    let mut compiler = Compiler::new(units, files, &no_members)?;
+/// `units` are those of `files`. The first file's `main` starts the program, if it has one.
+pub(super) fn compile(
+    library: &Declarations,
+    units: &[Unit],
+    files: &[Source],
+) -> Result<Option<Bytecode>, Vec<Error>> {
+    let mut compiler = Compiler::new(library, units, files)?;
     let arguments = files.first().map_or(&[][..], |file| &file.arguments);
     let (known, start) = translate::entry_points(&mut compiler.translator(), arguments).map_err(|error| vec![error])?;
     compiler.compile_reachable(Scope::WithLibrary);
@@ -67,9 +95,12 @@ pub(super) fn compile(units: &[&Unit], files: &[Source]) -> Result<Option<Byteco
 }
 
 /// What can stand where the code calls [`super::completion::CURSOR`].
-pub(super) fn complete(units: &[&Unit], files: &[Source]) -> Result<Vec<Completion>, Vec<Error>> {
-    let no_members = ClassDeclaration::default();
-    let mut compiler = Compiler::new(units, files, &no_members)?;
+pub(super) fn complete(
+    library: &Declarations,
+    units: &[Unit],
+    files: &[Source],
+) -> Result<Vec<Completion>, Vec<Error>> {
+    let mut compiler = Compiler::new(library, units, files)?;
     compiler.findings.completions = Some(Vec::new());
     compiler.compile_reachable(Scope::Program);
     Ok(compiler.findings.completions.unwrap_or_default())
@@ -113,8 +144,8 @@ struct Compiler<'a> {
 }
 
 impl<'a> Compiler<'a> {
-    fn new(units: &'a [&Unit], files: &[Source], no_members: &'a ClassDeclaration) -> Result<Self, Vec<Error>> {
-        let symbols = Symbols::new(units, units.len() - files.len(), no_members).map_err(|error| vec![error])?;
+    fn new(library: &'a Declarations, units: &'a [Unit], files: &[Source]) -> Result<Self, Vec<Error>> {
+        let symbols = library.borrow_dependent().with_program(units).map_err(|error| vec![error])?;
         // Without a program it checks the whole library.
         let is_checked = |class: &ClassId| files.is_empty() || !symbols.is_library_class(*class);
         Ok(Compiler {

@@ -212,7 +212,7 @@ impl Symbols<'_> {
                 && method.is_static()
                 && method.signature.parameters == arguments
         };
-        self.methods.iter().position(is_main)
+        self.methods.iter().position(|method| is_main(method))
     }
 }
 

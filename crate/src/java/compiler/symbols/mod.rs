@@ -9,6 +9,7 @@ mod type_names;
 mod types;
 
 use std::ops::Range;
+use std::rc::Rc;
 
 pub use self::absent::Passed;
 pub use self::types::{BOOLEAN, INT, Signature, Type};
@@ -28,13 +29,15 @@ pub type VariableId = usize;
 /// Also catches a class that extends itself.
 const INHERITANCE_DEPTH_MAX: usize = 64;
 
+#[derive(Clone)]
 pub struct Symbols<'a> {
     /// Those of the library come first.
-    units: &'a [&'a Unit],
+    units: Vec<&'a Unit>,
     library_units: usize,
     classes: Vec<Class<'a>>,
     fields: Vec<Field<'a>>,
-    methods: Vec<Method<'a>>,
+    /// Shared, because each program starts with a copy of the library's tables.
+    methods: Vec<Rc<Method<'a>>>,
     variables: Vec<TypeVariable>,
     /// By simple name.
     top_level: BTreeMap<Name, Vec<ClassId>>,
@@ -43,7 +46,7 @@ pub struct Symbols<'a> {
     no_members: &'a ClassDeclaration,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct KnownClasses {
     object: ClassId,
     string: ClassId,
@@ -51,6 +54,7 @@ struct KnownClasses {
     boxes: [ClassId; 8],
 }
 
+#[derive(Clone)]
 pub struct Class<'a> {
     pub declaration: &'a ClassDeclaration,
     /// As `Class.getName` returns it.
@@ -81,6 +85,7 @@ pub struct Place {
     pub types: Vec<(Name, Type)>,
 }
 
+#[derive(Clone)]
 pub struct Field<'a> {
     pub owner: ClassId,
     pub name: Name,
@@ -96,6 +101,7 @@ pub struct Method<'a> {
     pub signature: Signature,
 }
 
+#[derive(Clone)]
 pub struct TypeVariable {
     pub name: Name,
     /// Never empty.
@@ -144,10 +150,10 @@ impl Method<'_> {
 }
 
 impl<'a> Symbols<'a> {
-    pub fn new(units: &'a [&'a Unit], library_units: usize, no_members: &'a ClassDeclaration) -> Checked<Symbols<'a>> {
+    pub fn of_library(units: &'a [Unit], no_members: &'a ClassDeclaration) -> Checked<Symbols<'a>> {
         let mut symbols = Symbols {
-            units,
-            library_units,
+            units: Vec::new(),
+            library_units: units.len(),
             classes: Vec::new(),
             fields: Vec::new(),
             methods: Vec::new(),
@@ -156,21 +162,7 @@ impl<'a> Symbols<'a> {
             known: KnownClasses::default(),
             no_members,
         };
-        for (unit, Unit { package, classes, .. }) in units.iter().enumerate() {
-            for declaration in classes {
-                let name = if package.is_empty() {
-                    declaration.name.to_string()
-                } else {
-                    format!("{package}.{}", declaration.name)
-                };
-                let place = Place { unit, ..Place::default() };
-                if symbols.top_level_class(package, &declaration.name).is_some() {
-                    return Err(place.error(declaration.at, message!("java-duplicate", name)));
-                }
-                let class = symbols.enter(declaration, name, place);
-                symbols.top_level.entry(declaration.name.clone()).or_default().push(class);
-            }
-        }
+        symbols.enter_units(units)?;
         let boxes = ["Boolean", "Byte", "Short", "Character", "Integer", "Long", "Float", "Double"];
         for (index, name) in boxes.into_iter().enumerate() {
             symbols.known.boxes[index] = symbols.required("java.lang", name)?;
@@ -179,6 +171,35 @@ impl<'a> Symbols<'a> {
         symbols.known.string = symbols.required("java.lang", "String")?;
         symbols.complete(0, true)?;
         Ok(symbols)
+    }
+
+    /// A copy of the library's symbols, with those of a program.
+    pub fn with_program(&self, units: &'a [Unit]) -> Checked<Symbols<'a>> {
+        let mut symbols = self.clone();
+        symbols.enter_units(units)?;
+        symbols.complete(self.classes.len(), true)?;
+        Ok(symbols)
+    }
+
+    fn enter_units(&mut self, units: &'a [Unit]) -> Checked<()> {
+        let first = self.units.len();
+        self.units.extend(units);
+        for (unit, Unit { package, classes, .. }) in (first..).zip(units) {
+            for declaration in classes {
+                let name = if package.is_empty() {
+                    declaration.name.to_string()
+                } else {
+                    format!("{package}.{}", declaration.name)
+                };
+                let place = Place { unit, ..Place::default() };
+                if self.top_level_class(package, &declaration.name).is_some() {
+                    return Err(place.error(declaration.at, message!("java-duplicate", name)));
+                }
+                let class = self.enter(declaration, name, place);
+                self.top_level.entry(declaration.name.clone()).or_default().push(class);
+            }
+        }
+        Ok(())
     }
 
     pub fn class(&self, id: ClassId) -> &Class<'a> {
@@ -401,7 +422,7 @@ impl<'a> Symbols<'a> {
                         throws: self.resolve_all(&declaration.throws, &place)?,
                     };
                     self.classes[owner].methods.push(self.methods.len());
-                    self.methods.push(Method { owner, declaration, type_parameters, signature });
+                    self.methods.push(Rc::new(Method { owner, declaration, type_parameters, signature }));
                 }
                 Member::Class(_) | Member::Initializer { .. } => {}
             }
