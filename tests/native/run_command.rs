@@ -157,6 +157,19 @@ fn list_names_every_experiment_and_the_table_shows_every_fact() {
 }
 
 #[test]
+fn a_search_prints_the_titles_of_the_compiled_experiments() {
+    for word in ["exercise", "lost", "playground"] {
+        let text = String::from_utf8(steplog(&["list", word, word]).stdout).unwrap();
+        let rows: Vec<_> =
+            text.lines().filter_map(|line| line.split_once("  ")).filter(|row| !row.0.is_empty()).collect();
+        assert!(!rows.is_empty(), "{text}");
+        for (name, title) in rows {
+            assert_eq!(title.trim(), steplog::native::experiment::find_lesson(name).unwrap().title.en);
+        }
+    }
+}
+
+#[test]
 fn list_json_describes_the_cluster_that_an_experiment_needs() {
     let list = json(&steplog(&["list", "--json"]));
     let acks_0 = list.as_array().unwrap().iter().find(|experiment| experiment["name"] == "acks-0").unwrap();

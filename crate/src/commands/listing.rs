@@ -5,6 +5,7 @@ use unicode_width::UnicodeWidthStr;
 use super::output::{ExitStatus, Output, escape_controls};
 use super::search::search;
 use super::table;
+use crate::experiment::reader::{Catalog, Summary};
 use crate::experiment::{Experiment, Knob, Lesson, RunMode};
 use crate::message::{Argument, Language, Message, message};
 use crate::ordered::BTreeMap;
@@ -28,50 +29,60 @@ pub(crate) fn is_path(query: &str, exists: bool) -> bool {
 
 pub(crate) struct Listing<'a> {
     /// The built-in experiments.
-    pub lessons: &'a [Lesson],
+    pub catalog: Catalog<'a>,
     /// The text of `book/search.toml`.
     pub words_file: &'a str,
     pub language: Language,
 }
 
-impl<'a> Listing<'a> {
-    /// The lessons that match, best first, or all for an empty query.
-    pub fn find(&self, query: &str) -> Result<Vec<Entry<'a>>, Message> {
-        let found = match query {
-            "" => self.lessons.iter().collect(),
-            _ => search(self.lessons, query, self.words_file),
-        };
+impl Listing<'_> {
+    fn summaries(&self) -> Result<Vec<Summary>, Message> {
+        self.catalog.summaries().map_err(|error| error.message)
+    }
+
+    /// Those that match, best first, or all for an empty query.
+    fn find<'s>(&self, all: &'s [Summary], query: &str) -> Result<Vec<&'s Summary>, Message> {
+        let found = if query.is_empty() { all.iter().collect() } else { search(all, query, self.words_file) };
         if found.is_empty() {
-            let names = self.lessons.iter().map(|lesson| lesson.name.as_str());
+            let names = all.iter().map(|lesson| lesson.name.as_str());
             let message = message!("list-no-match", query = excerpt(query)).suggesting(query, names);
             return Err(message.with_detail(&message!("list-try-other-words")));
         }
-        found.into_iter().map(default_entry).collect()
+        Ok(found)
+    }
+
+    /// Compiles the matches, which takes much longer than finding them.
+    pub fn lessons(&self, query: &str) -> Result<Vec<Lesson>, Message> {
+        self.find(&self.summaries()?, query)?.iter().map(|found| self.catalog.lesson(&found.name)).collect()
     }
 
     /// In a pipe, the whole list has one line for each experiment, however long.
     pub fn matches(&self, query: &str, is_terminal: bool) -> Output {
-        let entries = match self.find(query) {
-            Ok(entries) => entries,
-            Err(error) => return Output::error(ExitStatus::Invalid, &error.text(self.language)),
-        };
-        if query.is_empty() && !is_terminal {
-            return self.output(&self.table(&entries), None);
-        }
-        let shown = if query.is_empty() { entries.len() } else { MATCHES_MAX };
-        let text: String = entries.iter().take(shown).map(|entry| self.paragraph(*entry)).collect();
-        let more = (entries.len() > shown).then(|| message!("list-best-matches", shown, count = entries.len()));
+        let output = if query.is_empty() && !is_terminal { self.whole_table() } else { self.paragraphs(query) };
+        output.unwrap_or_else(|error| Output::error(ExitStatus::Invalid, &error.text(self.language)))
+    }
+
+    fn whole_table(&self) -> Result<Output, Message> {
+        Ok(self.output(&self.table(&default_entries(&self.lessons("")?)?), None))
+    }
+
+    fn paragraphs(&self, query: &str) -> Result<Output, Message> {
+        let all = self.summaries()?;
+        let found = self.find(&all, query)?;
+        let shown = if query.is_empty() { found.len() } else { MATCHES_MAX };
+        let text: String = found.iter().take(shown).map(|lesson| self.paragraph(lesson)).collect();
+        let more = (found.len() > shown).then(|| message!("list-best-matches", shown, count = found.len()));
         let note = Message::joined(more.into_iter().chain([message!("list-next-step")]).collect(), "\n");
-        self.output(&text, Some(note))
+        Ok(self.output(&text, Some(note)))
     }
 
     /// A name such as `rebalance` may have been meant as a word, so a note names its best matches.
-    pub fn one(&self, entry: Entry<'_>) -> Output {
-        let name = &entry.0.name;
-        let others = search(self.lessons, name, self.words_file).into_iter().filter(|other| other.name != *name);
+    pub fn one(&self, entry: Entry<'_>) -> Result<Output, Message> {
+        let (name, all) = (&entry.0.name, self.summaries()?);
+        let others = search(&all, name, self.words_file).into_iter().filter(|other| other.name != *name);
         let names: Vec<_> = others.take(RELATED_MAX).map(|other| Message::verbatim(&other.name)).collect();
         let note = (!names.is_empty()).then(|| message!("list-see-also", names = Message::list(names)));
-        self.output(&self.table(&[entry]), note)
+        Ok(self.output(&self.table(&[entry]), note))
     }
 
     fn output(&self, text: &str, note: Option<Message>) -> Output {
@@ -93,7 +104,7 @@ impl<'a> Listing<'a> {
             let narrated = if lesson.is_narrated() { message!("list-yes") } else { message!("list-no") };
             table.add_row([
                 experiment.name.clone(),
-                self.title(experiment).to_string(),
+                self.language.of(&experiment.title).to_string(),
                 run_modes(experiment).join(", "),
                 narrated.text(self.language),
                 lesson.knobs.iter().map(knob_text).collect::<Vec<_>>().join(" "),
@@ -103,9 +114,9 @@ impl<'a> Listing<'a> {
     }
 
     /// The name and the title. Below the title, whether it is narrated, and its knobs.
-    fn paragraph(&self, (lesson, experiment): Entry<'_>) -> String {
+    fn paragraph(&self, lesson: &Summary) -> String {
         let narrated = lesson.is_narrated().then(|| format!("[{}]", message!("list-narrated").text(self.language)));
-        let mut lines = vec![format!("{:NAME_WIDTH$}  {}", experiment.name, self.title(experiment))];
+        let mut lines = vec![format!("{:NAME_WIDTH$}  {}", lesson.name, self.language.of(&lesson.title))];
         for detail in narrated.into_iter().chain(lesson.knobs.iter().map(knob_text)) {
             let detail = format!("  {detail}");
             match lines.as_mut_slice() {
@@ -115,14 +126,14 @@ impl<'a> Listing<'a> {
         }
         lines.join("\n") + "\n"
     }
-
-    fn title<'e>(&self, experiment: &'e Experiment) -> &'e str {
-        self.language.of(&experiment.title)
-    }
 }
 
 pub(crate) fn default_entry(lesson: &Lesson) -> Result<Entry<'_>, Message> {
     Ok((lesson, &lesson.variant(&BTreeMap::new()).map_err(|error| error.to_message())?.experiment))
+}
+
+pub(crate) fn default_entries(lessons: &[Lesson]) -> Result<Vec<Entry<'_>>, Message> {
+    lessons.iter().map(default_entry).collect()
 }
 
 pub(crate) fn run_modes(experiment: &Experiment) -> Vec<&'static str> {

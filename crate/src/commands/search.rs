@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use crate::experiment::{Fragment, Lesson};
+use crate::experiment::reader::Summary;
 use crate::sorting::SharedSort;
 
 /// What a term in a name, title or keyword adds to the score. In other text, each occurrence adds 1 up to a limit.
@@ -21,7 +21,7 @@ const STEM_LENGTH_MIN: usize = 4;
 
 /// The lessons that have most of the query's terms, and at least half, best first. `words_file` is the text of
 /// `book/search.toml`, which the site's build validates.
-pub(crate) fn search<'a>(lessons: &'a [Lesson], query: &str, words_file: &str) -> Vec<&'a Lesson> {
+pub(crate) fn search<'a>(lessons: &'a [Summary], query: &str, words_file: &str) -> Vec<&'a Summary> {
     let file = DeTable::parse_recoverable(words_file).0.into_inner();
     let keywords = |name: &str| strings(file.get("keywords").and_then(|table| table.get_ref().get(name)));
     let documents: Vec<_> = lessons.iter().map(|lesson| Document::new(lesson, keywords(&lesson.name))).collect();
@@ -91,18 +91,11 @@ struct Rating {
 }
 
 impl Document {
-    fn new(lesson: &Lesson, mut headings: Vec<String>) -> Document {
+    fn new(lesson: &Summary, mut headings: Vec<String>) -> Document {
         headings.extend([&lesson.name, &lesson.title.en, &lesson.title.zh].map(|text| normalize(text)));
         headings.extend(lesson.knobs.iter().map(|knob| normalize(&knob.name)));
         let mut texts = vec![lesson.about.en.as_str(), lesson.about.zh.as_str()];
-        let steps = lesson.variants.iter().flat_map(|variant| &variant.presentation.steps);
-        for fragment in steps.flat_map(|step| step.text.en.iter().chain(&step.text.zh)) {
-            if let Fragment::Text(text) = fragment
-                && !texts.contains(&text.as_str())
-            {
-                texts.push(text);
-            }
-        }
+        texts.extend(lesson.narration.iter().map(String::as_str));
         Document { headings: headings.join("\n"), text: normalize(&texts.join("\n")) }
     }
 

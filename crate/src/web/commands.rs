@@ -212,11 +212,12 @@ pub fn list_command(
     lang: &str,
     is_terminal: bool,
 ) -> Result<Ts<CommandOutput>> {
-    let lessons = Catalog { experiments: &sources.to_rust()?.0 }.lessons()?;
-    let listing = Listing { lessons: &lessons, words_file, language: language(lang) };
-    let file = compiled.as_deref().map(Lesson::from_bytes).transpose()?;
-    output_to_js(match lessons.iter().find(|lesson| lesson.name == query).or(file.as_ref()) {
-        Some(lesson) => listing.one(default_entry(lesson)?),
+    let BuiltInSources(experiments) = sources.to_rust()?;
+    let catalog = Catalog { experiments: &experiments };
+    let listing = Listing { catalog, words_file, language: language(lang) };
+    let built_in = experiments.iter().any(|(name, _)| name == query).then(|| catalog.lesson(query)).transpose()?;
+    output_to_js(match built_in.or(compiled.as_deref().map(Lesson::from_bytes).transpose()?) {
+        Some(lesson) => listing.one(default_entry(&lesson)?)?,
         None => listing.matches(query, is_terminal),
     })
 }

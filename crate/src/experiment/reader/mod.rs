@@ -22,6 +22,7 @@ mod scenario;
 mod section;
 mod settings;
 mod source;
+mod summary;
 mod switch;
 mod toml_error;
 
@@ -39,6 +40,7 @@ use self::scenario::Reader;
 pub(crate) use self::scenario::{DEFAULT_APIS, DEFAULT_SEED};
 use self::section::Section;
 use self::source::{At, Read, Source};
+pub(crate) use self::summary::Summary;
 use super::{Experiment, Lesson, Presentation, Variant};
 use crate::message::{Language, Message, message};
 use crate::pasted::Pasted;
@@ -66,6 +68,10 @@ impl<'a> Catalog<'a> {
         found.map(|(_, text)| text.as_str()).ok_or_else(|| {
             message!("file-no-built-in", name).suggesting(name, self.experiments.iter().map(|(name, _)| name.as_str()))
         })
+    }
+
+    pub fn lesson(self, name: &str) -> Result<Lesson, Message> {
+        read_lesson(name, &Catalog::file_of(name), self.text_of(name)?, Some(self)).map_err(|error| error.message)
     }
 
     pub fn lessons(self) -> Read<Vec<Lesson>> {

@@ -91,8 +91,7 @@ impl<'a> Reader<'a> {
         mut root: Section<'a>,
         present: impl FnOnce(&Experiment, &Names<'_>) -> Presentation,
     ) -> Variant {
-        let title = root.given("title", Section::localized).unwrap_or_else(|| both(name));
-        let about = root.given("about", Section::localized).unwrap_or_else(|| both(""));
+        let (title, about) = title_and_about(name, &mut root);
         let seed = root.given("seed", |root, key| root.int(key, None)).map_or(DEFAULT_SEED, |seed| seed.value);
         let mut settings = Settings::default();
         let cluster = self.cluster(&mut root, &mut settings);
@@ -344,4 +343,9 @@ fn links(root: &mut Section<'_>) -> Links {
     links.bytes_per_second = bandwidth.map_or(bytes_per_second, |at| at.value);
     section.finish();
     links
+}
+
+pub(super) fn title_and_about(name: &str, root: &mut Section<'_>) -> (Text, Text) {
+    let mut text = |key, default| root.given(key, Section::localized).unwrap_or_else(|| both(default));
+    (text("title", name), text("about", ""))
 }

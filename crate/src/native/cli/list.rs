@@ -7,7 +7,7 @@ use serde_json::{Value as Json, json};
 
 use super::knobs::Knobs;
 use super::{Outcome, print, print_output};
-use crate::commands::listing::{Entry, Listing, is_path, run_modes};
+use crate::commands::listing::{Entry, Listing, default_entries, is_path, run_modes};
 use crate::experiment::{Client, Experiment, Knob, Role, ServerNode, Topic};
 use crate::message::{Language, Message};
 use crate::native::experiment;
@@ -30,18 +30,16 @@ pub fn execute(Arguments { words, knobs, lang, json }: Arguments) -> Result<(), 
     let query = words.join(" ");
     let is_file = is_path(&query, experiment::file_at(&query).exists());
     let is_one = !knobs.is_empty() || is_file || experiment::names().any(|name| name == query);
-    // Scripts ask for one experiment at a time, and reading all of them takes much longer.
-    let lessons = if is_one && json { Vec::new() } else { experiment::all_lessons().map_err(Outcome::wrong)? };
-    let listing = Listing { lessons: &lessons, words_file: WORDS_FILE, language: lang };
+    let listing = Listing { catalog: experiment::built_in(), words_file: WORDS_FILE, language: lang };
     let lesson = is_one.then(|| experiment::load(&query, &[], lang)).transpose().map_err(wrong)?;
     let chosen = lesson.as_ref().map(|lesson| knobs.choose(lesson).map(|variant| (lesson, &variant.experiment)));
-    let entries = match (chosen.transpose().map_err(wrong)?, json) {
-        (Some(entry), false) => return print_output(listing.one(entry)),
+    let text = match (chosen.transpose().map_err(wrong)?, json) {
+        (Some(entry), false) => return print_output(listing.one(entry).map_err(wrong)?),
         (None, false) => return print_output(listing.matches(&query, std::io::stdout().is_terminal())),
-        (Some(entry), true) => vec![entry],
-        (None, true) => listing.find(&query).map_err(wrong)?,
+        (Some(entry), true) => json_text(&[entry]),
+        (None, true) => json_text(&default_entries(&listing.lessons(&query).map_err(wrong)?).map_err(wrong)?),
     };
-    print(&json_text(&entries));
+    print(&text);
     Ok(())
 }
 

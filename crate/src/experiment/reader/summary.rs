@@ -1,0 +1,56 @@
+//! What a search needs of an experiment. It is read from the TOML alone, because compiling every variant takes seconds.
+
+use toml::de::DeValue;
+
+use super::scenario::title_and_about;
+use super::section::Section;
+use super::source::Read;
+use super::{Catalog, Document, read_with, switch};
+use crate::experiment::{Knob, Text};
+
+pub(crate) struct Summary {
+    pub name: String,
+    pub title: Text,
+    pub about: Text,
+    pub knobs: Vec<Knob>,
+    /// The distinct texts between the placeholders of its steps, in both languages and for all knob values.
+    pub narration: Vec<String>,
+}
+
+impl Summary {
+    pub fn is_narrated(&self) -> bool {
+        !self.narration.is_empty()
+    }
+}
+
+impl Catalog<'_> {
+    pub fn summaries(self) -> Read<Vec<Summary>> {
+        let read = |(name, text): &(String, String)| {
+            let summarize = |document: &Document<'_>| document.source.recover(summary(document));
+            read_with(name, &Catalog::file_of(name), text, None, &[], summarize)
+                .map_err(|mut errors| errors.swap_remove(0))
+        };
+        self.experiments.iter().map(read).collect()
+    }
+}
+
+fn summary(Document { name, source, table, knobs, .. }: &Document<'_>) -> Read<Summary> {
+    let defaults = knobs.defaults();
+    let heading = switch::resolve(*source, knobs, &defaults, table, |key| key == "title" || key == "about")?;
+    let (title, about) = title_and_about(name, &mut Section::root(*source, &heading));
+    let mut narration = Vec::new();
+    for step in table.get("step").and_then(|steps| steps.get_ref().as_array()).into_iter().flatten() {
+        step.get_ref().get("text").into_iter().for_each(|text| add_texts(text.get_ref(), &mut narration));
+    }
+    Ok(Summary { name: name.to_string(), title, about, knobs: knobs.all.clone(), narration })
+}
+
+fn add_texts(value: &DeValue<'_>, texts: &mut Vec<String>) {
+    for text in value.as_str().into_iter().flat_map(|text| text.split(['{', '}']).step_by(2)) {
+        if !texts.iter().any(|known| known == text) {
+            texts.push(text.to_owned());
+        }
+    }
+    let branches = value.as_table().into_iter().flatten().filter(|(key, _)| key.get_ref() != "knob");
+    branches.for_each(|(_, branch)| add_texts(branch.get_ref(), texts));
+}
