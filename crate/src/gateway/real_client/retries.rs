@@ -196,6 +196,11 @@ impl Retries {
         origin.is_parallel_to(failure).then_some(*record)
     }
 
+    /// False if [`Retries::repeats`] is false for every batch in flight.
+    pub fn may_repeat(&self, new: &Attempt) -> bool {
+        new.sequence.is_some() || !self.has_equal_records
+    }
+
     /// Whether `new`, whose first record has this content, repeats a batch that is in flight.
     pub fn repeats(&self, old: &Attempt, new: &Attempt, content: Content) -> bool {
         let has_timed_out =

@@ -216,7 +216,8 @@ impl Sends {
     /// If a batch repeats one that has not failed, the producer has given that one up. `content` is its first record's.
     fn detect_timeout(&mut self, content: Content, new: &Attempt, out: &mut Outbox<'_>) {
         let search = |_| self.in_flight.iter().position(|old| self.retries.repeats(old, new, content));
-        let in_flight = self.first_payloads.get(&content.payload).and_then(search);
+        let in_flight =
+            self.first_payloads.get(&content.payload).filter(|_| self.retries.may_repeat(new)).and_then(search);
         let old = in_flight.and_then(|index| self.remove_attempt(index)).or_else(|| {
             self.acknowledged
                 .remove(self.acknowledged.iter().position(|old| old.starts_with(content) && old.has_sequence_of(new))?)

@@ -18,6 +18,11 @@ const CHECKPOINT_EVERY: u64 = 8 * KEYFRAME_EVERY;
 /// Large records bring a checkpoint forward, and with it the check of the limits.
 const CHECKPOINT_BYTES_MAX: usize = 12 << 20;
 
+/// On the way to a distant instant, the events between two checkpoints are this many times as large as the copied sends,
+/// up to a part of the window.
+const FAR_DISTANCE_FACTOR: usize = 8;
+const FAR_CHECKPOINT_BYTES_MAX: usize = WINDOW_BYTES_MAX / 3;
+
 /// What a live run keeps for rewinding.
 const WINDOW_BYTES_MAX: usize = 96 << 20;
 
@@ -90,15 +95,35 @@ impl Run {
             }
             return;
         }
-        // A real client can have thousands of sends in flight, and a checkpoint copies each.
-        let is_too_costly = self.frontier().is_hosted()
-            && self.history.sends.recent().len() * CHECKPOINT_BYTES_PER_SEND > self.bytes_since_keyframe;
-        let is_due = (self.is_keyframe_due(CHECKPOINT_EVERY) && !is_too_costly)
-            || self.bytes_since_keyframe > CHECKPOINT_BYTES_MAX;
-        if is_due && self.is_story_current() && self.recording.add_keyframe(ordinal) {
+        let is_due = self.is_keyframe_due(CHECKPOINT_EVERY) || self.bytes_since_keyframe > CHECKPOINT_BYTES_MAX;
+        if is_due && !self.is_checkpoint_too_costly() && self.is_story_current() && self.recording.add_keyframe(ordinal)
+        {
             self.add_live_checkpoint();
             self.shrink_window();
         }
+    }
+
+    /// A real client can have thousands of sends in flight, and a checkpoint copies each.
+    fn is_checkpoint_too_costly(&self) -> bool {
+        if !self.frontier().is_hosted() {
+            return false;
+        }
+        let copied = self.history.sends.recent().len() * CHECKPOINT_BYTES_PER_SEND;
+        let distance = if self.is_far_from_horizon() {
+            (copied * FAR_DISTANCE_FACTOR).min(FAR_CHECKPOINT_BYTES_MAX)
+        } else {
+            copied.min(CHECKPOINT_BYTES_MAX)
+        };
+        self.bytes_since_keyframe < distance
+    }
+
+    /// Whether the horizon is further ahead than the last checkpoint is behind.
+    fn is_far_from_horizon(&self) -> bool {
+        let ordinal = self.history.events;
+        let events = self.event(self.checkpoint_at(ordinal).ordinal()).zip(self.event(ordinal - 1));
+        events
+            .zip(self.horizon)
+            .is_some_and(|((first, last), horizon)| last.at + last.at.since(first.at) < self.instant(horizon.us))
     }
 
     /// Whether the story's length is a multiple of `every`, and enough has happened since the last keyframe.
