@@ -57,7 +57,8 @@ test("on a phone, Pause and the timeline stay in view with the playground's pict
 test("on a phone, a lesson's page shows the caption and Next without scrolling", async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 664 });
   await page.goto("/?lang=zh&experiment=topics-and-offsets");
-  await expect(page.locator("section.lab")).toBeInViewport({ ratio: 0.99 });
+  for (const part of ["#title", ".cluster", ".caption", ".transport .primary"])
+    await expect(page.locator("section.lab").locator(part)).toBeInViewport({ ratio: 1 });
 });
 
 test("the settings form offers a common setting, and all of it is in view", async ({ page }) => {

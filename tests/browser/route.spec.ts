@@ -6,7 +6,7 @@ import { expect, test } from "./lab.js";
 
 const TERMS = [
   ...["rebalanc", "\\blag\\b", "leader", "in.sync", "high watermark", "ISR", "ELR", "eligible"],
-  ...["epoch", "generation", "transaction", "marker", "last stable offset"],
+  ...["epoch", "generation", "transaction", "marker", "last stable offset", "Ongoing", "CompleteCommit"],
 ].map((term) => new RegExp(term, "i"));
 
 const routeOf = async ({ request }: Page): Promise<string[]> =>

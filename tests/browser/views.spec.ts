@@ -11,12 +11,14 @@ test("replicas show their state, the high watermark and the records that differ"
   await lab.open("acks-and-failover", 'step="3"');
   await expect(lab.element.locator(".broker header")).toContainText(["leader", "paused", "paused"]);
   await expect(broker(lab, 1).locator(".cell.unreplicated")).toHaveText(["d", "e", "f"]);
-  await expect(broker(lab, 1).locator(".highWatermark title")).toHaveText("high watermark 3");
+  await expect(broker(lab, 1).locator(".highWatermark")).toHaveCSS("display", "none");
   await expect(broker(lab, 2).locator(".slot.missing")).toHaveCount(3);
   await lab.press("End");
   await expect(lab.element.locator(".broker header")).toContainText(["crashed", "leader", "in sync"]);
   await expect(broker(lab, 1).locator(".cell.lost")).toHaveText(["d", "e", "f"]);
   await expect(broker(lab, 2).locator(".cell")).toHaveText(["a", "b", "c", "g"]);
+  await lab.open("high-watermark", 'step="1"');
+  await expect(broker(lab, 1).locator(".highWatermark title")).toHaveText("high watermark 0");
   await lab.open("acks-1-loss", 'step="last"');
   await expect(lab.element.locator(".summary")).toContainText("leader epoch 1");
   await lab.open("min-insync-replicas", 'step="2"');

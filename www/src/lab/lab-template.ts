@@ -9,7 +9,7 @@ import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { shared, tokens } from "../theme.js";
 import { chartStyles, chartView } from "../views/chart/chart-view.js";
-import { clusterView } from "../views/cluster/cluster-view.js";
+import { clusterView, type Picture } from "../views/cluster/cluster-view.js";
 import { clusterStyles } from "../views/cluster/cluster.css.js";
 import type { Space } from "../views/cluster/layout.js";
 import { trafficStyles } from "../views/cluster/traffic.css.js";
@@ -59,6 +59,7 @@ export interface Surroundings {
   next?: unknown;
   /** Replaces the Sequence tab's element in a picture without script. */
   staticSequence?: TemplateResult | undefined;
+  laterScenes?: Picture["laterScenes"];
 }
 
 export function labTemplate(player: Player, surroundings: Surroundings): TemplateResult {
@@ -95,7 +96,7 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
 export function view(
   tab: Tab,
   player: Player,
-  { language, space, frame, staticSequence }: Surroundings,
+  { language, space, frame, staticSequence, laterScenes }: Surroundings,
 ): TemplateResult {
   const { session, state } = player.run;
   const { lesson, timeline, position, step } = state;
@@ -105,7 +106,7 @@ export function view(
     case "cluster": {
       const { cells, details } = lesson;
       const action = player.playback.playing ? undefined : actionOf(player.nextStep, lesson, language);
-      return clusterView({ ...drawing, cells, details, action, text: clusterMessages[language], labelOf });
+      return clusterView({ ...drawing, cells, details, action, laterScenes, text: clusterMessages[language], labelOf });
     }
     case "output": {
       const previousUs = step === undefined ? position.us - 1 : (timeline.steps[step - 1]?.us ?? Infinity);

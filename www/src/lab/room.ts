@@ -13,7 +13,8 @@ import { PartHeights, measureEach } from "./part-heights.js";
 /** From this width, full screen shows two views. */
 const SPLIT_WIDTH_MIN = 1100;
 /** Of the cluster view. */
-const PADDING = 12;
+const PADDING_TOP = 10;
+const PADDING = PADDING_TOP + 2;
 const LEGEND_HEIGHT = 26;
 
 const heightOf = (element: Element | null | undefined): number => element?.getBoundingClientRect().height ?? 0;
@@ -26,7 +27,7 @@ export class Room implements ReactiveController {
   space: Space = DEFAULT_SPACE;
   readonly #host: ReactiveElement;
   readonly #parts = new PartHeights();
-  readonly #rowsHeight = new Memo<number>();
+  readonly #rowHeights = new Memo<number[]>();
   readonly #lessonFit = new Memo<{ tight: Side[] }>();
   #observer: ResizeObserver | undefined;
   #measured: unknown;
@@ -84,9 +85,10 @@ export class Room implements ReactiveController {
       (sum, row) => sum + heightOf(row),
       0,
     );
-    const rowsMax = this.#rowsHeight.of([...samples.inputs, lab.clientWidth], () =>
-      Math.max(...measureEach(lab, samples.rows(), heightOf)),
+    const rowHeights = this.#rowHeights.of([...samples.inputs, lab.clientWidth], () =>
+      measureEach(lab, samples.rows(), heightOf),
     );
+    const [rowsMax, openingRows] = [Math.max(...rowHeights), rowHeights[0] ?? 0];
     // A record's details can take the place of the caption.
     const hasCaption = heightOf(lab.querySelector(".caption")) > 0;
     const height = Math.round(heightOf(cluster) + (hasCaption ? rows - rowsMax : 0)) - PADDING;
@@ -96,10 +98,9 @@ export class Room implements ReactiveController {
     const [estimate = 0, drawing = 0, legend = 0] = [".space", ".drawing", ".legend"].map((part) =>
       heightOf(cluster.querySelector(part)),
     );
-    cluster.style.setProperty(
-      "--top",
-      `${Math.floor(Math.max(0, Math.min((height - estimate) / 2, height - drawing)))}px`,
-    );
+    // The stylesheet centres the book's static picture of the opening there.
+    const centred = (heightOf(cluster) + (hasCaption ? rows - openingRows : 0) - PADDING_TOP - estimate) / 2;
+    cluster.style.setProperty("--top", `${Math.max(0, Math.min(centred, Math.floor(height - drawing)))}px`);
     const isTight = (side: Side): boolean =>
       isStacked(brokers)
         ? drawing > height && cluster.matches(".dense")

@@ -208,7 +208,7 @@ function transactionCard(
   return html`<div class="card transaction" data-part="transaction ${id}">
     <header>
       <h3>${text.transaction(shortNamesIn(id))}</h3>
-      ${pill(state, TRANSACTION_TONES[state] ?? "plain")}
+      ${pill(details.includes("epochs") ? state : (text.transactionStates[state] ?? state), TRANSACTION_TONES[state] ?? "plain")}
     </header>
     ${details.includes("epochs") ? html`<p class="note" title=${text.terms.producerEpoch}>${text.producerEpoch(producerId, producerEpoch)}</p>` : nothing}
   </div>`;

@@ -30,6 +30,8 @@ export interface Picture {
   program?: string[];
   /** It is only measured, so it leaves out what has no effect on a card's height. */
   isSample?: boolean;
+  /** Where nothing can be measured, the producers' cards of these scenes lie unseen behind this one's, to reserve their height. */
+  laterScenes?: Scene[] | undefined;
   /** The cards whose click plays the next step, and what that does. */
   action?: { cards: string[]; label: string } | undefined;
   /** The controls that the playground adds to the cards. */
@@ -49,6 +51,9 @@ export function clusterView(picture: Picture): TemplateResult {
     html`<div class="side ${name} ${hasLeft && hasRight ? "" : "alone"} ${compact[name] ? "crowded" : ""}">
       ${content}
     </div>`;
+  const left = [picture.scene, ...(picture.laterScenes ?? [])].map((scene) =>
+    side("producers", producers({ ...picture, scene })),
+  );
   return html`<div
     class="cluster ${layout.density}"
     role="group"
@@ -60,7 +65,7 @@ export function clusterView(picture: Picture): TemplateResult {
     <svg class="space" width="1" height=${layout.height + excerptHeight(picture)} aria-hidden="true"></svg>
     <div class="drawing">
       <div class="flow">
-        ${hasLeft ? side("producers", producers(picture)) : nothing}
+        ${hasLeft ? (picture.laterScenes ? html`<div class="overlaid">${left}</div>` : left) : nothing}
         <div class="brokers">${brokers(picture)} ${excerpt(picture)}</div>
         ${hasRight ? side("consumers", consumers(picture)) : nothing}
       </div>

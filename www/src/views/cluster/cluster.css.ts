@@ -733,6 +733,8 @@ const cardStyles = css`
   }
   .subscriber:not(.group) > .card {
     border-style: dashed;
+    /* The ring around a clickable card would look like the group's area. */
+    box-shadow: none;
   }
   .group > header {
     padding-inline: 5px 0;
@@ -764,6 +766,9 @@ const cardStyles = css`
   }
   .session code {
     font-weight: 400;
+  }
+  .on-highlight:not(.highlighted) {
+    display: none;
   }
   .cluster .highlighted {
     outline: 2.5px solid var(--_ink);

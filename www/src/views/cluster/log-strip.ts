@@ -101,6 +101,9 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
     layout.sizesHeight ? batchSizes(replica, xOf, layout) : nothing,
     columns.map(column),
     boundaries.map((placed) => boundary(placed, layout)),
+    partition.replicas.length > 1 && !picture.details.includes("high-watermarks")
+      ? hiddenHighWatermark(xOf(replica.highWatermark), layout)
+      : nothing,
     cursors(partition, replica, xOf, picture),
   ];
   const strip = html`<svg
@@ -199,6 +202,13 @@ function gap(
     <title .textContent=${text.gap(from, to - 1)}></title>
     <rect width=${cellWidth} height=${cellHeight} rx="5" />
     <text x=${cellWidth / 2} y=${cellHeight / 2}>⋯</text>
+  </g>`;
+}
+
+/** It shows only while a link in the page's text highlights it. */
+function hiddenHighWatermark(x: number, { rulerHeight, cellHeight }: Layout): SVGTemplateResult {
+  return svg`<g class="boundary highWatermark on-highlight" data-shape=${shape.boundary("highWatermark")}>
+    <line x1=${x} x2=${x} y1=${rulerHeight - 2} y2=${rulerHeight + cellHeight + 2} />
   </g>`;
 }
 

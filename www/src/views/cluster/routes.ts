@@ -5,7 +5,7 @@ const LANE_PX = 12;
 /** A route leaves a card at least this far from its corners. */
 const CORNER_PX = 16;
 /** The padding of a card, which a moving label may cover. */
-const PADDING_PX = 8;
+const PADDING_PX = { x: 8, y: 2 };
 
 export interface End {
   card: DOMRect;
@@ -40,8 +40,8 @@ const distance = (one: DOMPoint, other: DOMPoint): number => Math.hypot(one.x - 
 /** The points of a label's centre, each with its share of the way. The label stops short of the cards' content. */
 export function travel(points: DOMPoint[], label: DOMRect): { point: DOMPoint; share: number }[] {
   const shortened = (end: DOMPoint, next = end): DOMPoint => {
-    const size = end.y === next.y ? label.width : label.height;
-    const part = Math.max(0, Math.min(1, (size / 2 - PADDING_PX) / distance(end, next)));
+    const margin = end.y === next.y ? label.width / 2 - PADDING_PX.x : label.height / 2 - PADDING_PX.y;
+    const part = Math.max(0, Math.min(1, margin / distance(end, next)));
     return new DOMPoint(end.x + (next.x - end.x) * part, end.y + (next.y - end.y) * part);
   };
   const way = points.map((point, index) =>
