@@ -4,6 +4,7 @@ import { basename, join } from "node:path";
 import { Features, transform } from "lightningcss";
 import { type Plugin, defineConfig } from "vite";
 
+import { gzipWasm } from "./scripts/gzip-wasm.js";
 import { noPreloadHelper } from "./scripts/no-preload-helper.js";
 import { preloadPlayground } from "./scripts/preload-playground.js";
 import type { Catalog } from "./src/site/catalog.js";
@@ -51,6 +52,7 @@ export default defineConfig({
     noPreloadHelper,
     noCopyOfGlobals,
     minifyStyles,
+    gzipWasm,
     unindentTemplates,
     preloadPlayground(names.filter(isPlayground)),
   ],

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 
 import type { Catalog } from "../../www/src/site/catalog.js";
+import { SAVE_DATA } from "../support/save-data.js";
 import { SITE, button, expect, test, nextButton } from "./host.js";
 import { axeViolations } from "./lab.js";
 
@@ -105,6 +106,7 @@ test("on a phone, the tables and the lab's footer fit without scrolling sideways
 });
 
 test("the chapter fetches only the experiment that is in view", async ({ page }) => {
+  await page.addInitScript(SAVE_DATA);
   const fetched: string[] = [];
   page.on("request", (request) => fetched.push(...(/[\w-]+\.bin$/.exec(request.url()) ?? [])));
   await page.goto("/book/en/acks.html");

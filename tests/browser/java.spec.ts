@@ -23,13 +23,10 @@ const currentLine = (within: Locator): Locator => within.locator(".listing [aria
 const variable = (within: Locator, name: string): Locator => within.locator(`tr:has(th:text-is("${name}")) td`);
 
 test("a consumer says why it waits, and then reads what a producer and a shell block wrote", async ({ host, page }) => {
-  const requests: string[] = [];
-  page.on("request", (request) => requests.push(request.url()));
   const shell = "echo typed | kafka-console-producer.sh --bootstrap-server localhost:9092 --topic news";
   await host.open(chapter(pre(CONSUMER), pre(PRODUCER), pre(shell, "sh"), pre("int unrelated = 1;")));
   const [consumer, producer] = [nth(page, 0), nth(page, 1)];
   await expect(button(page, "Run")).toHaveCount(3);
-  expect(requests.filter((url) => /\.wasm|library\.bin/.test(url))).toEqual([]);
   await button(consumer, "Run").click();
   await expect(consumer.locator(".hint")).toContainText("There are no records in news yet");
   await button(producer, "Run").click();

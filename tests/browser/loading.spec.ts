@@ -1,7 +1,9 @@
 // What a page shows and fetches while it loads, also on hosts that serve the wrong thing for one of the lab's files, or
 // include its script more than once.
+import { gunzipSync } from "node:zlib";
 import type { Page } from "@playwright/test";
 
+import { SAVE_DATA } from "../support/save-data.js";
 import { CSP, SITE, button, expect, test, nextButton } from "./host.js";
 
 const FALLBACK_PAGE = "\n<!DOCTYPE html>\n<html><title>My site</title>";
@@ -22,7 +24,7 @@ async function expectRefusedScripts(page: Page, errors: string[]): Promise<void>
 
 const FILES: { file: RegExp; body: string; suffix?: string; click?: string }[] = [
   { file: /steplog_bg-[\w-]+\.wasm/, body: LESSON },
-  { file: /codecs_bg-[\w-]+\.wasm/, body: PLAYGROUND },
+  { file: /codecs_bg-[\w-]+\.wasm/, body: PLAYGROUND, click: "+ Broker" },
   { file: /experiments\/hello\.bin/, body: LESSON },
   { file: /links-v1\/hello\.bin/, body: LESSON, suffix: "#lab=hello&hash=1&seed=1&at=0" },
   { file: /mine\.toml/, body: '<step-lab src="mine.toml"></step-lab>' },
@@ -142,13 +144,35 @@ test("the playground shows its opening picture without the engine, where the liv
   await openShadowRoots(page);
   const release = await holdBack(page, /steplog_bg-/);
   await page.goto("/?experiment=playground", { waitUntil: "commit" });
-  const brokers = page.locator(".brokers");
+  const brokers = page.locator("step-lab .brokers");
   await expect(brokers).toContainText(/Broker 1.*orders-0.*Broker 3/s);
   await expect(page.getByRole("progressbar", { name: "Loading the simulator" })).toBeVisible();
   const before = await brokers.boundingBox();
   release();
   await expect(button(page, "Play")).toBeVisible();
   await expect.poll(() => brokers.boundingBox()).toEqual(before);
+});
+
+test("the playground's picture is in its HTML, and clicks before the engine take effect", async ({ page }) => {
+  await openShadowRoots(page);
+  const [releaseScript, releaseEngine] = [await holdBack(page, /core-/), await holdBack(page, /steplog_bg-/)];
+  await page.goto("/?experiment=playground", { waitUntil: "commit" });
+  await expect(page.locator(".brokers:visible")).toContainText(/Broker 1.*orders-0.*Broker 3/s);
+  const before = await page.locator(".lab:visible").boundingBox();
+  await button(page, "+ Broker").click();
+  releaseScript();
+  await button(page.locator("step-opening-picture"), "+ Broker").click();
+  await button(page, "Share").click();
+  releaseEngine();
+  await expect(page.locator(".card.broker")).toHaveCount(5);
+  await expect(page.getByRole("dialog")).toBeVisible();
+  expect(await page.locator(".lab").boundingBox()).toEqual(before);
+
+  // The saved work has another picture.
+  await holdBack(page, /core-/);
+  await page.reload({ waitUntil: "commit" });
+  await page.waitForFunction(() => document.readyState !== "loading" && document.querySelector("[as=fetch]"));
+  await expect(page.locator(".brokers")).toHaveCount(0);
 });
 
 test("the playground's page requests the engine once, before its own script has arrived", async ({ page }) => {
@@ -161,6 +185,68 @@ test("the playground's page requests the engine once, before its own script has 
   await expect(button(page, "Pause")).toBeVisible();
   expect(requests).toHaveLength(1);
 });
+
+test("the wasm is stored gzipped, and also works where the host decompresses it", async ({ page, host }) => {
+  await page.route(/\.wasm$|storyboards\/.*\.bin$/, async (route) =>
+    route.fulfill({ body: gunzipSync(await (await route.fetch()).body()) }),
+  );
+  await host.open(LESSON);
+  await expect(nextButton(page)).toBeVisible();
+});
+
+test("the playground opens without the codecs, and an action waits for them", async ({ page }) => {
+  const release = await holdBack(page, /codecs_bg-/);
+  await page.goto("/?experiment=playground");
+  await button(page, "+ Broker").click();
+  await expect(page.locator(".card.broker")).toHaveCount(3);
+  release();
+  await expect(page.locator(".card.broker")).toHaveCount(4);
+});
+
+const BLOCK = '<step-command><pre><code class="language-java">System.out.println(42);</code></pre></step-command>';
+
+test("a Run button in view fetches the engine and the scripts before its click", async ({ page, host }) => {
+  const fetched = [/steplog_bg/, /codecs_bg/, /library\.bin/].map((file) => page.waitForResponse(file));
+  await host.open(BLOCK);
+  await Promise.all(fetched);
+  await expect
+    .poll(() =>
+      page.evaluate(() => ["playground", "console", "stage"].every((name) => customElements.get(`step-${name}`))),
+    )
+    .toBe(true);
+  const requests: string[] = [];
+  page.on("request", (request) => requests.push(request.url()));
+  await button(page, "Run").click();
+  await expect(page.locator(".stdout")).toHaveText("42");
+  expect(requests).toEqual([expect.stringContaining("playground-single.bin")]);
+});
+
+for (const [reason, body, script] of [
+  ["the author has turned it off", `<div data-step-prefetch="off">${BLOCK}</div>`, ""],
+  ["Save-Data is set", BLOCK, SAVE_DATA],
+  ["the button is out of view", "<br>".repeat(200) + BLOCK, ""],
+] as const)
+  test(`nothing is fetched early if ${reason}`, async ({ page, host }) => {
+    const requests: string[] = [];
+    page.on("request", (request) => requests.push(request.url()));
+    await page.addInitScript(`{ ${script} }`);
+    await page.clock.install();
+    await host.open(body);
+    // This waits for the page's own observers too.
+    await button(page, "Run").evaluate(
+      (run) => new Promise<void>((done) => new IntersectionObserver(() => done()).observe(run)),
+    );
+    await page.clock.runFor(5000);
+    await page.evaluate(() => fetch(location.href));
+    expect(requests.filter((url) => url.endsWith(".wasm"))).toEqual([]);
+  });
+
+for (const url of ["/?experiment=hot-key", "/manual/en/index.html"])
+  test(`${url} fetches the files of the playground that it links to`, async ({ page }) => {
+    const fetched = [/steplog_bg/, /playground-[\w-]+\.js$/].map((file) => page.waitForResponse(file));
+    await page.goto(url);
+    for (const response of await Promise.all(fetched)) expect(response.ok()).toBe(true);
+  });
 
 test("a chapter's later lab gets its static picture when it comes near", async ({ page }) => {
   await openShadowRoots(page);

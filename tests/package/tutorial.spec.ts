@@ -6,6 +6,7 @@ import { pathToFileURL } from "node:url";
 import { root } from "../../www/scripts/root.mjs";
 import { LESSON } from "../support/doc-examples.ts";
 import { isWindows } from "../support/platform.mjs";
+import { SAVE_DATA } from "../support/save-data.ts";
 import { type Servers, expect, printedUrl, test } from "./fixtures.ts";
 import { bin, newDirectory, run, tarball } from "./project.ts";
 
@@ -71,6 +72,7 @@ for (const [language, labels] of Object.entries(LABELS))
     const url = await follow(guide(language, "lesson-tutorial.md"), directory, servers, fileOf);
     expect(readFileSync(join(directory, "public/my-acks.toml"), "utf8")).toContain("[[step]]");
 
+    await page.addInitScript(SAVE_DATA);
     const requests: string[] = [];
     page.on("request", (request) => requests.push(request.url()));
     await page.goto(url);

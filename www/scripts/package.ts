@@ -1,6 +1,7 @@
 // Builds the npm package's files into dist, from the bundled site. docs/reference/npm.md lists them.
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { type InputOptions, type OutputOptions, type Plugin, rolldown } from "rolldown";
 
 import { withoutLinks } from "../src/site/optional-links.js";
@@ -75,8 +76,8 @@ function copySite(from: string): void {
 /** The site's copy of a file of www/pkg. */
 function packagedWasm(file: string): string {
   const wanted = readFileSync(join(www, "pkg", file));
-  const found = readdirSync(join(site, "assets")).find((name) =>
-    readFileSync(join(site, "assets", name)).equals(wanted),
+  const found = readdirSync(join(site, "assets")).find(
+    (name) => name.endsWith(".wasm") && gunzipSync(readFileSync(join(site, "assets", name))).equals(wanted),
   );
   if (!found) throw new Error(`www/pkg/${file} has changed since the site was bundled. Build the site again.`);
   return `./site/assets/${found}`;

@@ -1,4 +1,5 @@
 // Fills the book's HTML with what the engine computes: each lab's opening picture, and the value of each fact.
+// The landing page gets the playground's picture.
 /// <reference types="vite/client" />
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
@@ -8,7 +9,9 @@ import { type Plugin, createServer } from "vite";
 
 import { messageOf } from "../src/error-message.js";
 import { escape } from "../src/escape-html.js";
+import { DEFAULT_PLAYGROUND } from "../src/lab/attributes.js";
 import type { Language } from "../src/messages/language.js";
+import { type StoredOpening, openingFile } from "../src/playground/still.js";
 import type { StaticLab } from "../src/site/static-lab.js";
 import { root } from "./root.mjs";
 
@@ -24,6 +27,7 @@ interface Place {
 }
 
 const STYLESHEET = "step-lab.css";
+const PLAYGROUND_STYLESHEET = "playground.css";
 
 /** Node cannot fetch a file. wasm-bindgen's `init` accepts the bytes in place of the URL. */
 const wasmAsBytes: Plugin = {
@@ -40,7 +44,7 @@ const wasmAsBytes: Plugin = {
 const FIRST_SCREEN_CHARACTERS = 1500;
 
 /** `site` is the built site, with the book in its `book` directory. */
-export async function prerenderBook(site: string): Promise<void> {
+export async function prerender(site: string): Promise<void> {
   const vite = await createServer({
     root: join(root, "www"),
     logLevel: "warn",
@@ -57,6 +61,7 @@ export async function prerenderBook(site: string): Promise<void> {
     };
     const renderer = (await vite.ssrLoadModule("/src/site/static-lab.ts")) as Renderer;
     writeFileSync(join(site, STYLESHEET), renderer.stylesheet);
+    addPlayground(site, renderer);
     const book = new Book(site, renderer);
     for (const language of ["en", "zh"] as const) {
       const directory = join(site, "book", language);
@@ -66,6 +71,20 @@ export async function prerenderBook(site: string): Promise<void> {
   } finally {
     await vite.close();
   }
+}
+
+/** The script of preload-playground.ts shows one of the templates. */
+function addPlayground(site: string, renderer: Renderer): void {
+  const [page, opening] = [join(site, "index.html"), join(site, openingFile(DEFAULT_PLAYGROUND))];
+  const stored = JSON.parse(gunzipSync(readFileSync(opening)).toString()) as StoredOpening;
+  const template = (language: Language): string =>
+    `<template data-beside id="${DEFAULT_PLAYGROUND}-${language}"><link rel="stylesheet" href="${PLAYGROUND_STYLESHEET}">` +
+    `${renderer.staticPlayground(stored, language)}</template>`;
+  writeFileSync(join(site, PLAYGROUND_STYLESHEET), renderer.playgroundStylesheet);
+  writeFileSync(
+    page,
+    readFileSync(page, "utf8").replace("</body>", () => `${template("en")}${template("zh")}</body>`),
+  );
 }
 
 class Book {

@@ -10,7 +10,7 @@ import { writeLicenses } from "./licenses.js";
 import { exampleFiles } from "./manual/examples.js";
 import { renderManual } from "./manual/index.js";
 import { TOP_PAGES } from "./manual/urls.js";
-import { prerenderBook } from "./prerender.js";
+import { prerender } from "./prerender.js";
 import { JAVA_SOURCES, writeJavaLibrary } from "./java-library.js";
 import { step } from "./progress.js";
 import { root } from "./root.mjs";
@@ -45,7 +45,7 @@ export const SITE_SOURCES = [
 interface SiteOptions {
   /**
    * `quick` compiles the wasm with light optimization, and leaves out the package. `draft` also leaves the storyboards
-   * and the book's pictures and facts to the engine in the page.
+   * and the static pictures and facts to the engine in the page.
    */
   kind: "published" | "quick" | "draft";
   /** Experiment files to include beside the built-in ones. */
@@ -78,7 +78,7 @@ export function assembleSite({ kind, files }: SiteOptions): Promise<void> {
     await step("Bundle the page", () => bundlePage(siteDirectory));
     await step("Render the manual", () => renderManual(siteDirectory));
     cpSync(join(root, "book/out"), join(siteDirectory, "book"), { recursive: true });
-    if (kind !== "draft") await step("Render the book's pictures", () => prerenderBook(siteDirectory));
+    if (kind !== "draft") await step("Render the static pictures", () => prerender(siteDirectory));
     await step("Index the book", () => indexBook(siteDirectory));
     if (kind === "published") await step("Build the npm package", () => buildPackage(siteDirectory));
   });

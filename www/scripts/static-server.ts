@@ -9,7 +9,7 @@ import { type Connect, type PreviewServer, preview } from "vite";
 import { LOOPBACK, listenOnIpv6Too } from "../src/cluster/loopback.js";
 
 /** Vite compresses only text. */
-const BINARY_FILE = /^\/(assets\/[\w-]+\.wasm|experiments\/[\w-]+\.bin)$/;
+const BINARY_FILE = /^\/experiments\/[\w-]+\.bin$/;
 
 function gzipBinaries(directory: string): Connect.NextHandleFunction {
   const cache = new Map<string, { etag: string; body: Promise<Buffer> }>();
@@ -20,7 +20,7 @@ function gzipBinaries(directory: string): Connect.NextHandleFunction {
       const { size, mtimeMs } = await stat(file);
       const etag = `W/"${size}-${mtimeMs}"`;
       const headers = {
-        "Content-Type": path.endsWith(".wasm") ? "application/wasm" : "application/octet-stream",
+        "Content-Type": "application/octet-stream",
         "Content-Encoding": "gzip",
         "Cache-Control": "no-cache",
         ETag: etag,

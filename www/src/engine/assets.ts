@@ -1,6 +1,6 @@
 // The files that are deployed beside the script: the wasm, compiled experiments, storyboards, and the tables for version 1 links.
 
-import { fetchFile } from "./load.js";
+import { decompressed, fetchFile } from "./load.js";
 
 declare global {
   /** Set before the script runs where the files are not beside it: in a bundler's output, and in a single HTML file. */
@@ -65,11 +65,10 @@ export async function version1LinkTable(name: string): Promise<string> {
   return fetchGzippedText(`links-v1/${name}.bin`);
 }
 
-/** Such a file is not called .gz: some servers would then have the browser decompress it first. */
 export async function fetchGzippedText(path: string): Promise<string> {
   return gunzip(await fetchSiteFile(path));
 }
 
-export function gunzip(response: Response): Promise<string> {
-  return new Response(response.body?.pipeThrough(new DecompressionStream("gzip"))).text();
+export async function gunzip(response: Response): Promise<string> {
+  return new Response(await decompressed(response)).text();
 }

@@ -9,6 +9,7 @@ import { fetchGzippedText, fetchSiteFile, locate } from "./assets.js";
 import { engineDownload } from "./download.js";
 import { initWasm, loadChunk, type InitWasm } from "./load.js";
 import { once } from "./once.js";
+import { inSlices, nextTask } from "./scheduler.js";
 
 export type * from "../../pkg/steplog.js";
 
@@ -23,8 +24,7 @@ async function loadWasm<Bindings extends { default: InitWasm }>(
     return importing;
   }
   const [bindings, url, response] = await Promise.all([importing, locate(file), fetchSiteFile(file)]);
-  started?.(response);
-  await initWasm(bindings.default, url, response);
+  await initWasm(bindings.default, url, response, started);
   return bindings;
 }
 
@@ -50,10 +50,16 @@ export const loadCodecs = once(async () => {
   engine.setCodecs(codecs.compress, codecs.decompress);
 });
 
+const WARM_UP = 'for (var text : List.of("")) if (!text.isEmpty()) System.out.println(text + 1);';
+
 /** The compiler needs its class library. */
 export const loadJava = once(async () => {
   const [library, engine] = await Promise.all([fetchGzippedText(JAVA_LIBRARY), loadEngine()]);
   engine.setJavaLibrary(JSON.parse(library) as JavaLibrary);
+  await inSlices(engine.prepareJavaLibrary);
+  // The browser compiles each function of the compiler at its first call. This keeps that out of a longer task.
+  engine.checkJava([{ name: "Main.java", text: WARM_UP }]);
+  await nextTask();
   return engine;
 });
 

@@ -2,6 +2,7 @@
 
 import { LocalizedError, messageOf } from "../error-message.js";
 import { loadMessages } from "../messages/load.js";
+import { isGzip } from "./gzip.js";
 
 const HTML_START = /^\s*<(!doctype|!--|\?xml|html|head|body|meta|title|script)/i;
 const SNIFFED_BYTES = 1024;
@@ -16,20 +17,40 @@ export async function fetchFile(url: URL): Promise<Response> {
   return response;
 }
 
-/** By content, since a host may derive Content-Type from the URL. It leaves the body unread, so wasm still streams. */
-async function isHtml(response: Response): Promise<boolean> {
+/** It leaves the body unread, so wasm still streams. */
+async function firstBytes(response: Response): Promise<Uint8Array | undefined> {
   const reader = response.clone().body?.getReader();
   // A body that breaks off is reported by the code that reads it.
   const first = await reader?.read().catch(() => undefined);
   reader?.cancel().catch(() => undefined);
-  return HTML_START.test(new TextDecoder().decode(first?.value?.subarray(0, SNIFFED_BYTES)));
+  return first?.value?.subarray(0, SNIFFED_BYTES);
+}
+
+/** By content, since a host may derive Content-Type from the URL. */
+const isHtml = async (response: Response): Promise<boolean> =>
+  HTML_START.test(new TextDecoder().decode(await firstBytes(response)));
+
+/** The body of a file that is stored gzipped. A host may have decompressed it on the way. */
+export async function decompressed(response: Response): Promise<ReadableStream | null | undefined> {
+  return isGzip(await firstBytes(response))
+    ? response.body?.pipeThrough(new DecompressionStream("gzip"))
+    : response.body;
 }
 
 /** The default export of a module that wasm-bindgen has written. */
 export type InitWasm = (options: { module_or_path: Response | string }) => Promise<unknown>;
 
-export async function initWasm(init: InitWasm, url: URL, response?: Response): Promise<void> {
-  await init({ module_or_path: response ?? (await fetchFile(url)) }).catch((error: unknown) => {
+/** `started` gets the decompressed module before it is read. */
+export async function initWasm(
+  init: InitWasm,
+  url: URL,
+  response?: Response,
+  started?: (module: Response) => void,
+): Promise<void> {
+  const headers = { "Content-Type": "application/wasm" };
+  const module = new Response(await decompressed(response ?? (await fetchFile(url))), { headers });
+  started?.(module);
+  await init({ module_or_path: module }).catch((error: unknown) => {
     throw new LocalizedError((language) => loadMessages[language].wasm(url.href, messageOf(error)), { cause: error });
   });
 }

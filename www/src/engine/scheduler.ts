@@ -1,4 +1,4 @@
-// Runs a session's simulation in short slices, so that the page stays responsive.
+// Runs the engine's work in short slices, so that the page stays responsive.
 
 import type { Progress, Session } from "./index.js";
 
@@ -14,6 +14,12 @@ export function nextTask(): Promise<void> {
     };
     port2.postMessage(undefined);
   });
+}
+
+/** Calls `step` until it returns true, and resolves in a new task. */
+export async function inSlices(step: () => boolean): Promise<void> {
+  for (let isDone = false; !isDone; await nextTask())
+    for (const end = performance.now() + SLICE_MS; !isDone && performance.now() < end;) isDone = step();
 }
 
 /** Works until `enough` holds or the run ends. Resolves to `undefined` once `signal` is aborted. */

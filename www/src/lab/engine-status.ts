@@ -7,6 +7,7 @@ import { loadEngine } from "../engine/index.js";
 import { messageOf } from "../error-message.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
+import { mayPrefetch } from "../prefetch.js";
 
 /** The controls that work from a storyboard. Every other one, and every record, needs the engine. */
 const WITHOUT_ENGINE = ".transport, .knob, .question, .expand, [aria-selected=true]";
@@ -45,7 +46,7 @@ export class EngineStatus implements ReactiveController {
   readerActed(): void {
     this.failure = undefined;
     clearTimeout(this.#idle);
-    this.#idle = setTimeout(prefetch, IDLE_MS);
+    if (mayPrefetch(this.#host)) this.#idle = setTimeout(prefetch, IDLE_MS);
   }
 
   /** Shows progress until the work is done. */

@@ -47,6 +47,8 @@ export interface Listener {
   moved(continuous: boolean): void;
   /** The journal has changed. */
   acted?(): void;
+  /** Loads what an action may need. */
+  beforeAction?(): Promise<void>;
   /** How far a long move is, from 0 to 1; `undefined` at its end. */
   progressed(fraction: number | undefined): void;
 }
@@ -172,7 +174,7 @@ export class LiveRun implements OpenRun {
 
   /** Rejects, and changes nothing, if the engine refuses the action. */
   apply(action: UserAction, settles = true): Promise<void> {
-    return this.#enqueue(async () => {
+    return this.#act(async () => {
       const us = this.us;
       this.session.apply(action);
       this.actionCount++;
@@ -216,7 +218,7 @@ export class LiveRun implements OpenRun {
   /** Starts a branch with a link's actions. */
   openLink(actions: string[], us = 0): Promise<void> {
     this.pause();
-    return this.#enqueue(async () => {
+    return this.#act(async () => {
       this.session.openLink(actions);
       this.problem = undefined;
       await this.#reach(us, false);
@@ -230,6 +232,13 @@ export class LiveRun implements OpenRun {
       this.session.switchTo(branch);
       await this.#reach(us ?? this.us, false);
       if (!this.closed) this.#listener.acted?.();
+    });
+  }
+
+  #act(action: () => Promise<void>): Promise<void> {
+    return this.#enqueue(async () => {
+      await this.#listener.beforeAction?.();
+      if (!this.closed) await action();
     });
   }
 

@@ -16,9 +16,11 @@ import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { isPlayground } from "../site/location.js";
 import { clusterView } from "../views/cluster/cluster-view.js";
+import type { Space } from "../views/cluster/layout.js";
 import { loadShares } from "../views/cluster/load-shares.js";
 import { toolbar } from "./bars.js";
 import { opensMenu } from "./commands.js";
+import { collectClicks } from "./early-clicks.js";
 import { clientControls } from "./menus.js";
 import { needsConsole } from "./panels.js";
 import type { Opening } from "./scenario.js";
@@ -44,9 +46,10 @@ export async function loadStoredOpening({ source, link, seed, knobs }: Opening):
 @customElement("step-opening-picture")
 export class OpeningPicture extends LitElement {
   @property({ attribute: false }) stored!: StoredOpening;
+  /** It adds the buttons that the reader clicks. */
+  @property({ attribute: false }) clicked: Element[] = [];
   @property() language: Language = "en";
   readonly #room = new Room(this);
-  readonly #drawer = new Drawer({ isLive: true });
 
   /** Closed, so that a script that searches the lab finds only the controls that work. */
   static override shadowRootOptions: ShadowRootInit = { mode: "closed" };
@@ -59,8 +62,9 @@ export class OpeningPicture extends LitElement {
         inset: -1px;
         width: auto;
       }
-      .quick-send,
-      .toolbar > * {
+      [inert],
+      [aria-busy] {
+        cursor: progress;
         opacity: 0.5;
       }
       /* The clock's place. */
@@ -76,38 +80,45 @@ export class OpeningPicture extends LitElement {
     `,
   ];
 
+  protected override firstUpdated(): void {
+    collectClicks(this.renderRoot, this.clicked);
+  }
+
   protected override updated(): void {
     this.#room.measure(this.stored);
   }
 
   override render(): TemplateResult {
-    const { language } = this;
-    const { lesson, controls, shot } = this.stored;
-    const picture = clusterView({
-      ...this.#drawer.drawShot(shot, [{ shots: [shot] }], lesson, this.#room.space),
-      cells: lesson.cells,
-      details: lesson.details,
-      text: clusterMessages[language],
-      labelOf: clientLabels(lesson.clients, language),
-      live: {
-        openMenu: (card) => opensMenu({ menu: "card", card }),
-        clientControls: (client) => clientControls(client, controls, language),
-        clientBody: undefined,
-      },
-    });
-    const body = html`${toolbar({ controls, canAct: true }, "", language)}
-      <div class="stage ${needsConsole(lesson, controls) ? "split" : "folded"}">
-        <div class="pane picture">
-          <div class="view">${picture}</div>
-          <div class="readout">
-            ${counters({ counters: [], totals: shot.scene.totals, hasRealClients: false }, language)}
-            <p class="activity">${playgroundMessages[language].loading}</p>
-          </div>
-        </div>
-        <div role="separator"></div>
-        <div class="pane panel"></div>
-      </div>
-      <div class="transport clock"></div>`;
-    return labFrame(html`<h2 id="title">${lesson.title[language]}</h2>`, body, language);
+    return openingTemplate(this.stored, this.#room.space, this.language);
   }
+}
+
+export function openingTemplate(stored: StoredOpening, space: Space, language: Language): TemplateResult {
+  const { lesson, controls, shot } = stored;
+  const picture = clusterView({
+    ...new Drawer({ isLive: true }).drawShot(shot, [{ shots: [shot] }], lesson, space),
+    cells: lesson.cells,
+    details: lesson.details,
+    text: clusterMessages[language],
+    labelOf: clientLabels(lesson.clients, language),
+    live: {
+      openMenu: (card) => opensMenu({ menu: "card", card }),
+      clientControls: (client) => clientControls(client, controls, language),
+      clientBody: undefined,
+    },
+  });
+  const body = html`${toolbar({ controls, canAct: true }, "", language)}
+    <div class="stage ${needsConsole(lesson, controls) ? "split" : "folded"}">
+      <div class="pane picture">
+        <div class="view">${picture}</div>
+        <div class="readout">
+          ${counters({ counters: [], totals: shot.scene.totals, hasRealClients: false }, language)}
+          <p class="activity">${playgroundMessages[language].loading}</p>
+        </div>
+      </div>
+      <div role="separator"></div>
+      <div class="pane panel"></div>
+    </div>
+    <div class="transport clock"></div>`;
+  return labFrame(html`<h2 id="title">${lesson.title[language]}</h2>`, body, language);
 }

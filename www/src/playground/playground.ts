@@ -25,6 +25,7 @@ import { Blocks, type BlockListener, type BlockRun } from "./blocks.js";
 import { CHALLENGE_PREFIX, ChallengeBanner, challengeStyles } from "./challenge.js";
 import type { PlaygroundCommand } from "./commands.js";
 import { controllerWait } from "./controller-wait.js";
+import { removeStaticOpening, repeatClicks } from "./early-clicks.js";
 import { Exercise } from "./exercise.js";
 import { freeName } from "./forms.js";
 import { historyPanel } from "./history.js";
@@ -62,6 +63,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   readonly watchers = new Set<Watcher>();
   readonly #slowMotion = new SlowMotion();
   readonly #engine = new EngineStatus(this);
+  readonly #earlyClicks: Element[] = [];
   #challenge = new ChallengeBanner();
   #blocks = new Blocks();
   /** Offered back until the journal changes in another way than by Undo. */
@@ -158,6 +160,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     // Only a hidden playground runs its programs first.
     const stored = opening.runsProgramsFirst ? undefined : await loadStoredOpening(opening);
     if (this.opening === opening) this.storedOpening = stored;
+    this.#earlyClicks.push(...removeStaticOpening());
   }
 
   /** The current scenario stays until the new one has started. */
@@ -174,14 +177,15 @@ export class StepPlayground extends Viewer<LiveRun> {
       const [scenario] = await Promise.all([openScenario(opening, language, base), PANEL_MODULES.console?.()]);
       run = new LiveRun(scenario.session, {
         moved: (continuous) => this.moved(continuous),
+        beforeAction: loadCodecs,
         acted: () => this.#acted(),
         progressed: (fraction) => this.showProgress(fraction),
       });
       if (!signal.aborted) await goToStart(run, opening, base !== undefined);
       if (signal.aborted) return cancel();
-      // A command may need a codec at any time. The first render gets a task of its own.
+      // A check of Java is no action, and may need a codec. The first render gets a task of its own.
       const showsJava = this.#programToShow(run, base !== undefined) !== undefined;
-      await Promise.all([loadCodecs(), nextTask(), showsJava && PANEL_MODULES.java?.()]);
+      await Promise.all([showsJava && loadCodecs(), nextTask(), showsJava && PANEL_MODULES.java?.()]);
       if (signal.aborted) return cancel();
       // The banner links to the next challenge, and works without that link.
       if (run.state.lesson.name.startsWith(CHALLENGE_PREFIX)) this.catalog = await loadCatalog().catch(() => undefined);
@@ -240,6 +244,7 @@ export class StepPlayground extends Viewer<LiveRun> {
       this.#acted();
     }
     if (isFirst) this.#emit("step-ready", this.#status(run));
+    void repeatClicks([...removeStaticOpening(), ...this.#earlyClicks.splice(0)], this);
   }
 
   #acted(): void {
@@ -397,7 +402,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     const stored = this.storedOpening;
     return this.renderWaiting(
       text.loading,
-      html`${stored && html`<step-opening-picture inert .stored=${stored} .language=${language}></step-opening-picture>`}
+      html`${stored && html`<step-opening-picture .clicked=${this.#earlyClicks} .stored=${stored} .language=${language}></step-opening-picture>`}
       ${this.#engine.render(language, () => undefined)}`,
     );
   }

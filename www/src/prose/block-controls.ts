@@ -4,7 +4,7 @@ import { LitElement, css, html, nothing, type CSSResultGroup, type TemplateResul
 import { property, state } from "lit/decorators.js";
 
 import type { Block, Chapter } from "../chapter/blocks.js";
-import { loadEngine, type JavaCheck } from "../engine/index.js";
+import { loadCodecs, loadEngine, type JavaCheck } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
 import { messageOf } from "../error-message.js";
 import { EngineStatus } from "../lab/engine-status.js";
@@ -13,6 +13,7 @@ import { proseMessages, type ProseMessages } from "../messages/prose.js";
 import { ChangingButtons } from "../playground/changing-buttons.js";
 import type { StepPlayground } from "../playground/playground.js";
 import { outputBoxStyles, terminalStyles } from "../playground/terminal-lines.js";
+import { prefetchInView } from "../prefetch.js";
 import { shared } from "../theme.js";
 import { BlockEdit } from "./block-edit.js";
 import type { BlockRun } from "./block-run.js";
@@ -39,6 +40,7 @@ export abstract class BlockControls extends LitElement {
   /** The host's block, while the editor or the stepped listing takes its place. */
   #hidden: HTMLElement | undefined;
   #wasRunning = false;
+  #cancelPrefetch: (() => void) | undefined;
   readonly #blockChanges = new MutationObserver(() => this.#attachEdit());
   readonly #engine = new EngineStatus(this);
   readonly #buttons = new ChangingButtons(this, ".buttons button");
@@ -124,15 +126,27 @@ export abstract class BlockControls extends LitElement {
     return undefined;
   }
 
+  /** What its first Run needs. */
+  protected async preload(): Promise<void> {
+    const scripts = [
+      import("./block-run.js"),
+      import("../playground/playground.js"),
+      import("../playground/console.js"),
+    ];
+    await Promise.all([loadCodecs(), ...scripts]);
+  }
+
   override connectedCallback(): void {
     super.connectedCallback();
     connected.add(this);
+    this.#cancelPrefetch = prefetchInView(this, () => this.preload());
     this.requestUpdate();
   }
 
   override disconnectedCallback(): void {
     super.disconnectedCallback();
     connected.delete(this);
+    this.#cancelPrefetch?.();
     this.#blockChanges.disconnect();
     this.#edit = undefined;
     this.#hide(undefined);

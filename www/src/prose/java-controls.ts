@@ -86,6 +86,10 @@ export class JavaControls extends BlockControls implements Watcher {
     this.clear();
   }
 
+  protected override async preload(): Promise<void> {
+    await Promise.all([super.preload(), loadJava(), this.command.as && loadChunk(import("./scenario-result.js"))]);
+  }
+
   protected override clear(): void {
     this.#watched?.watchers.delete(this);
     this.#watched = this.check = this.files = undefined;

@@ -46,7 +46,7 @@ export async function singleFile(
   let markup = withoutLinks(page, "beside")
     .replace(/\s*(<script [^>]*><\/script>|<link rel="modulepreload"[^>]*>)/g, "")
     .replaceAll('"./favicon.svg"', `"${icon}"`);
-  for (const [link, path = ""] of page.matchAll(STYLESHEET)) {
+  for (const [link, path = ""] of markup.matchAll(STYLESHEET)) {
     const css = await readText(read, path);
     markup = markup.replace(link, () => `<style>${css}</style>`);
   }

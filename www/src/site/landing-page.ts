@@ -6,7 +6,8 @@ import { DEFAULT_PLAYGROUND } from "../lab/attributes.js";
 import { languageOf } from "../messages/language.js";
 import { siteMessages } from "../messages/site.js";
 import { loadCatalog } from "./catalog.js";
-import { experimentUrl, requestedExperiment } from "./location.js";
+import { experimentUrl, isPlayground, requestedExperiment } from "./location.js";
+import { prefetchPlayground } from "./prefetch-playground.js";
 import { trackProgress } from "./progress.js";
 import "./step-index.js";
 import type { StepIndex } from "./step-index.js";
@@ -15,6 +16,8 @@ import type { StepIndex } from "./step-index.js";
 const MIRROR_INTERVAL_MS = 400;
 
 keepLabToken();
+// A single file has everything in it.
+if (!globalThis.steplogFiles && !isPlayground(requestedExperiment() ?? "")) prefetchPlayground();
 
 const page = document.documentElement;
 const index = document.querySelector<StepIndex>("step-index");
@@ -53,6 +56,8 @@ for (const link of document.querySelectorAll<HTMLAnchorElement>("a[hreflang]"))
     // The link that had the focus is now hidden.
     document.querySelector<HTMLElement>(`a[hreflang].${link.hreflang}`)?.focus();
   });
+
+document.addEventListener("step-error", () => globalThis.steplogOpening?.picture.remove());
 
 let pendingLink: string | undefined;
 

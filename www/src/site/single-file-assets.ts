@@ -19,8 +19,7 @@ globalThis.steplogFiles = {
   read(path) {
     const base64 = document.querySelector(`script[data-path="${CSS.escape(path)}"]`)?.textContent;
     if (!base64) throw new Error(`This page does not contain ${path}. It may be truncated.`);
-    const headers = { "Content-Type": path.endsWith(".wasm") ? "application/wasm" : "application/octet-stream" };
-    return new Response(decode(base64).stream().pipeThrough(new DecompressionStream("gzip")), { headers });
+    return new Response(decode(base64).stream().pipeThrough(new DecompressionStream("gzip")));
   },
   ...(document.querySelector("step-index") && { landingPage: new URL("?", location.href).href.slice(0, -1) }),
 };

@@ -1,10 +1,10 @@
-// Renders a lab as static HTML. It runs only under Node, when scripts/prerender.ts builds the book.
+// Renders a lab as static HTML. It runs only under Node, when scripts/prerender.ts builds the site.
 
 import { render } from "@lit-labs/ssr";
 import { collectResultSync } from "@lit-labs/ssr/lib/render-result.js";
-import { css, html, type TemplateResult } from "lit";
+import { css, html, type CSSResultGroup, type TemplateResult } from "lit";
 
-import { openSession } from "../engine/index.js";
+import { openSession, type Scene } from "../engine/index.js";
 import { workUntil } from "../engine/scheduler.js";
 import { DEFAULT_SPACE, labStyles, labTemplate } from "../lab/lab-template.js";
 import { stepList } from "../lab/narration.js";
@@ -16,6 +16,9 @@ import { Storyboards, type Knobs } from "../lab/storyboards.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { siteMessages } from "../messages/site.js";
+import { OpeningPicture, openingTemplate } from "../playground/opening-picture.js";
+import type { StoredOpening } from "../playground/still.js";
+import { tokens } from "../theme.js";
 import type { Space } from "../views/cluster/layout.js";
 import { loadShares } from "../views/cluster/load-shares.js";
 import { staticSequence } from "./static-sequence.js";
@@ -36,26 +39,55 @@ export interface StaticLab {
 const SPACES: Record<0 | 1 | 2, [wide: Space, narrow: Space]> = {
   0: [
     { width: 674, height: 351 },
-    { width: 338, height: 414 },
+    { width: 338, height: 340 },
   ],
   1: [
     { width: 442, height: 351 },
-    { width: 338, height: 333 },
+    { width: 338, height: 250 },
   ],
   2: [
     { width: 324, height: 351 },
-    { width: 338, height: 304 },
+    { width: 326, height: 215 },
   ],
 };
 
-/** Shared by all pictures. A picture is `hidden` until this has loaded, so it never appears unstyled. */
-export const stylesheet = [
-  ...labStyles,
+/** The same for the playground, in a window of 1280 × 650 and on that phone. */
+const PLAYGROUND_SPACES: Space[] = [
+  { width: 540, height: 409 },
+  { width: 326, height: 240 },
+];
+
+/** A picture is `hidden` until its stylesheet has loaded, so it never appears unstyled. */
+const widths = css`
+  @container lab (width > 560px) {
+    .wide-lab {
+      display: block;
+    }
+  }
+  @container lab (max-width: 560px) {
+    .narrow-lab {
+      display: block;
+    }
+  }
+`;
+
+function cssOf(styles: CSSResultGroup): string {
+  return Array.isArray(styles) ? styles.map(cssOf).join("\n") : String(styles).replace(/\s+/g, " ");
+}
+
+/** Shared by all pictures of lessons. */
+export const stylesheet = cssOf([
+  labStyles,
+  widths,
   css`
-    @container lab (width > 560px) {
-      .wide-lab {
-        display: block;
-      }
+    .overlaid {
+      display: grid;
+    }
+    .overlaid > * {
+      grid-area: 1 / 1;
+    }
+    .overlaid > * + * {
+      visibility: hidden;
     }
     /* The book makes a lab lower in such a window, and only the live lab can lay itself out for that. */
     @media screen and (max-height: 720px) {
@@ -63,15 +95,17 @@ export const stylesheet = [
         zoom: 0.78;
       }
     }
-    @container lab (max-width: 560px) {
-      .narrow-lab {
-        display: block;
-      }
-    }
   `,
-]
-  .map(({ cssText }) => cssText.replace(/\s+/g, " "))
-  .join("\n");
+]);
+
+export const playgroundStylesheet = cssOf([tokens, OpeningPicture.styles, widths]);
+
+export function staticPlayground(stored: StoredOpening, language: Language): string {
+  return bothWidths(PLAYGROUND_SPACES.map((space) => toHtml(openingTemplate(stored, space, language))));
+}
+
+const bothWidths = ([wide, narrow]: string[]): string =>
+  `<div class="wide-lab" hidden>${wide}</div><div class="narrow-lab" hidden>${narrow}</div>`;
 
 /** `storyboards` is the text of the lesson's file, if it has one. */
 export async function staticLab(
@@ -122,26 +156,30 @@ async function openRun(
   return new Run(session, { changed: ignore, failed });
 }
 
+const producersOf = ({ clients }: Scene): string => JSON.stringify(clients.filter(({ role }) => role === "producer"));
+
 function pictures(player: Player): Record<Language, string> {
   // The other views need script.
   if (!isSceneView(player.view) && !(player.view === "sequence" && player.run.state.sequence))
     player.chosenView = "cluster";
   const { cards } = player.drawing(DEFAULT_SPACE).layout;
   const [hasLeft, hasRight] = [cards.producers.length > 0, cards.consumers.length > 0 || cards.hasDatabase];
-  const [wide, narrow] = SPACES[hasLeft && hasRight ? 2 : hasLeft || hasRight ? 1 : 0].map((space, index) => {
+  const drawn = SPACES[hasLeft && hasRight ? 2 : hasLeft || hasRight ? 1 : 0].map((space, index) => {
     const sequence = (language: Language): TemplateResult | undefined =>
       staticSequence(player, (SPACES[0][index] ?? space).width, language);
+    // On a phone the producers are above the brokers.
+    const shots = index > 0 ? player.run.state.storyboard?.flatMap(({ shots }) => shots) : undefined;
+    const scenes = shots?.map((shot) => player.drawing(space, shot).scene);
+    const laterScenes = scenes && [...new Map(scenes.map((scene) => [producersOf(scene), scene])).values()];
     const picture = (language: Language): string =>
       // Nothing in a picture can be clicked, and under Node a link would name a file on the builder's disk.
-      toHtml(labTemplate(player, { language, space, staticSequence: sequence(language) })).replace(
+      toHtml(labTemplate(player, { language, space, laterScenes, staticSequence: sequence(language) })).replace(
         /<a\s+href="[^"]*"/g,
         "<a",
       );
     return { en: picture("en"), zh: picture("zh") };
   });
-  const both = (language: Language): string =>
-    `<div class="wide-lab" hidden>${wide?.[language]}</div><div class="narrow-lab" hidden>${narrow?.[language]}</div>`;
-  return { en: both("en"), zh: both("zh") };
+  return { en: bothWidths(drawn.map(({ en }) => en)), zh: bothWidths(drawn.map(({ zh }) => zh)) };
 }
 
 function narration({ run }: Player, language: Language): TemplateResult {

@@ -13,6 +13,7 @@ import type { Lab } from "../../chapter/labs.js";
 import { afterDiff, dedent } from "../../code-block.js";
 import { escape, escapeAttribute } from "../../escape-html.js";
 import type { Language } from "../../messages/language.js";
+import { PREFETCH } from "../../prefetch.js";
 import { didYouMean } from "../command.js";
 import { readJava } from "../experiment-file.js";
 import { commandMessages } from "../messages.js";
@@ -20,7 +21,7 @@ import { chapterMessages } from "./messages.js";
 
 const FRONT_MATTER = /^(---|\+\+\+)\n[\w-]+ ?[:=][^]*?\n\1\n/;
 const AROUND_CODE = ["data-step-setup", "data-step-output", "data-step-fails"];
-const ATTRIBUTES = [...AROUND_CODE, ALL_BLOCKS, NEW_CLUSTER];
+const ATTRIBUTES = [...AROUND_CODE, ALL_BLOCKS, NEW_CLUSTER, PREFETCH];
 const COMMAND_ATTRIBUTES = ["for", "as", "id", "class", "style", "lang", "title", "hidden"];
 const ELEMENTS = ["step-command", "step-lab", "step-link", "step-fact", "step-index"];
 /** Below a site's root. */

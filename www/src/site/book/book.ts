@@ -2,6 +2,7 @@
 
 import { bookMessages } from "../../messages/book.js";
 import { languageOf } from "../../messages/language.js";
+import { prefetchPlayground } from "../prefetch-playground.js";
 import { trackProgress } from "../progress.js";
 import { addCopyButtons } from "./copy-buttons.js";
 import { manageLabs } from "./labs.js";
@@ -14,6 +15,7 @@ const contents = document.querySelector<HTMLElement>("#contents");
 
 manageLabs();
 printResults();
+prefetchPlayground();
 addCopyButtons(language);
 
 trackProgress((finished) => {

@@ -1,0 +1,47 @@
+// Clicks on a playground's opening picture, which are repeated once the playground is live.
+
+import type { LitElement } from "lit";
+
+import { nextTask } from "../engine/scheduler.js";
+
+declare global {
+  /** The picture in index.html, while it shows, and its clicked buttons. scripts/preload-playground.ts sets it. */
+  var steplogOpening: { picture: Element; clicked: Element[] } | undefined;
+}
+
+/** Its source is copied into the preload script, so it uses nothing else of this file. */
+export function collectClicks(picture: ParentNode, clicked: Element[]): void {
+  // What is typed or chosen there would be lost.
+  for (const field of picture.querySelectorAll<HTMLElement>("input, select")) field.inert = true;
+  picture.addEventListener(
+    "click",
+    (event) => {
+      event.stopPropagation();
+      event.preventDefault();
+      const button = (event.target as Element).closest("button");
+      if (!button) return;
+      button.ariaBusy = "true";
+      clicked.push(button);
+    },
+    { capture: true },
+  );
+}
+
+/** Removes the picture in index.html, and returns its clicked buttons. */
+export function removeStaticOpening(): Element[] {
+  const opening = globalThis.steplogOpening;
+  opening?.picture.remove();
+  return opening?.clicked.splice(0) ?? [];
+}
+
+const labelOf = (button: Element): string => (button.ariaLabel ?? button.textContent).replace(/\s/g, "");
+
+/** Buttons with one label, such as a record in each replica, are told apart by their order. */
+export async function repeatClicks(clicked: Element[], live: LitElement): Promise<void> {
+  for (const button of clicked) {
+    await nextTask();
+    const alike = (root: ParentNode | null): HTMLElement[] =>
+      [...(root?.querySelectorAll("button") ?? [])].filter((other) => labelOf(other) === labelOf(button));
+    alike(live.renderRoot)[alike(button.closest(".lab")).findIndex((other) => other === button)]?.click();
+  }
+}

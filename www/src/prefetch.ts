@@ -1,0 +1,35 @@
+// Fetches what a button or a link needs before its click.
+
+/** With the value `off`, on any element around the button or the lab. */
+export const PREFETCH = "data-step-prefetch";
+
+/** A reader who only scrolls past has not stopped to read. It also leaves the network to the page's first lab. */
+const IN_VIEW_MS = 1000;
+
+export function mayPrefetch(element: Element): boolean {
+  const { connection } = navigator as { connection?: { saveData?: boolean } };
+  const [root, value] = [element.getRootNode(), element.closest(`[${PREFETCH}]`)?.getAttribute(PREFETCH)];
+  return root instanceof ShadowRoot && !value ? mayPrefetch(root.host) : !connection?.saveData && value !== "off";
+}
+
+/**
+ * Calls `load` once `element` has stayed in view and the page is idle. A failure is reported after the click,
+ * which tries again. Returns a function that cancels it.
+ */
+export function prefetchInView(element: Element, load: () => Promise<unknown>): () => void {
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const start = (): void => {
+    observer.disconnect();
+    // Safari has no idle callbacks.
+    (globalThis.requestIdleCallback ?? setTimeout)(() => void load().catch(() => undefined));
+  };
+  const observer = new IntersectionObserver((entries) => {
+    clearTimeout(timer);
+    if (entries.at(-1)?.isIntersecting && mayPrefetch(element)) timer = setTimeout(start, IN_VIEW_MS);
+  });
+  observer.observe(element);
+  return () => {
+    clearTimeout(timer);
+    observer.disconnect();
+  };
+}
