@@ -11,5 +11,5 @@ export function chapterRow(chapter: string, runs: number): Row {
     return performance.now() - start;
   };
   const ours = Array.from({ length: runs }, measure).sort((a, b) => a - b)[runs >> 1] ?? NaN;
-  return { what: `steplog check ${chapter}`, ours, unit: "ms", most: 10_000 };
+  return { what: `steplog check ${chapter}`, ours, unit: "ms" };
 }

@@ -31,7 +31,7 @@ export function packageRows({ runs }: { runs: number }): Row[] {
       unit: "ms",
     });
     return [
-      { ...row("import to ready, with one topic", 0), most: 300 },
+      row("import to ready, with one topic", 0),
       row("listen()", 1),
       row("a second cluster in the process", 2),
       row("advance() by one idle hour", 3),

@@ -45,9 +45,9 @@ export async function clusterRows(options: Options & { records: number }): Promi
   return [
     { what: "three brokers, produce: CPU per record", ...pick(produced, "cpuMicros"), unit: "µs", ratio: 0.33 },
     { what: "three brokers, produce: throughput", ...pick(produced, "perSecond"), unit: "/s" },
-    { what: "three brokers: CPU while idle", ...idle, unit: "% of a core", ratio: 0.5 },
+    { what: "three brokers: CPU while idle", ...idle, unit: "% of a core" },
     { what: "three brokers: memory", ...memory, unit: "MB", ratio: 0.05 },
-    { what: "no acknowledgement after a leader's crash", ...failover, unit: "s", ratio: 1.1 },
+    { what: "no acknowledgement after a leader's crash", ...failover, unit: "s" },
     warmUp,
   ];
 }

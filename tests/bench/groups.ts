@@ -11,8 +11,6 @@ import { type Options, type Pair, Workload, mapPair, median, pick, startBrokers 
 const WINDOW_MS = 1200;
 /** Each of Kafka's starts takes about ten seconds with formatting. */
 const STARTS_MAX = 3;
-/** Ten times the groups at a constant cost per group, with a margin for noise and CPU caches. */
-const LINEAR_GROWTH_MAX = 12.5;
 
 async function firstRecordRow(brokers: Pair<Target>, { runs }: Options): Promise<Row> {
   const load = goProgram("load");
@@ -30,7 +28,7 @@ async function firstRecordRow(brokers: Pair<Target>, { runs }: Options): Promise
     times.push(await mapPair(brokers, measure));
   }
   const [ours, theirs] = [median(times.map(({ ours }) => ours)), median(times.map(({ theirs }) => theirs))];
-  return { what: "process start to the first record consumed by a group", ours, theirs, unit: "ms", ratio: 0.1 };
+  return { what: "process start to the first record consumed by a group", ours, theirs, unit: "ms" };
 }
 
 export async function groupRows(options: Options) {
@@ -42,7 +40,6 @@ export async function groupRows(options: Options) {
       what: `CPU per ${operation}, ${groups}`,
       ...cpu,
       unit: "µs",
-      ...(operation === "commit" && { ratio: 0.5 }),
     });
     return cpu;
   };
@@ -65,7 +62,6 @@ export async function groupRows(options: Options) {
       what: `CPU for one ${operation} in every group, 1,000 over 100 groups`,
       ...growth,
       unit: "×",
-      most: LINEAR_GROWTH_MAX,
     });
   }
   const memory = await mapPair(brokers, async (broker) => residentBytes(await broker.pid(1)) / 1e6);

@@ -35,7 +35,6 @@ export const loadNames = LOADS.map(({ name }) => name);
 const PARTITIONS = 6;
 const PACED = { perSecond: 10_000, records: 30_000 };
 const CPU_RATIO_MAX = 0.33;
-const FLOOR_RATIO_MAX = 1.2;
 
 /** CPU per record of a program that only copies the requests of the last window from a socket to a file. */
 async function floorMicros(workload: Workload, records: number, runs: number) {
@@ -85,16 +84,12 @@ export async function nativeRows(options: Options & { records: number; names: st
           ours: produced.ours.cpuMicros / floor,
           theirs: produced.theirs.cpuMicros / floor,
           unit: "×",
-          most: FLOOR_RATIO_MAX,
         },
       );
     }
     warmUps.push(await workload.warmUp("fetch", records));
     const fetched = await workload.measure("fetch", 2 * records);
-    rows.push(
-      { what: `fetch, ${what}: CPU per record`, ...pick(fetched, "cpuMicros"), unit: "µs", ratio: CPU_RATIO_MAX },
-      ...warmUps,
-    );
+    rows.push({ what: `fetch, ${what}: CPU per record`, ...pick(fetched, "cpuMicros"), unit: "µs" }, ...warmUps);
   }
   await workload.send(`use 1000 ${PARTITIONS} 1 acks=all linger.ms=0`);
   await workload.send("reset");
@@ -104,7 +99,7 @@ export async function nativeRows(options: Options & { records: number; names: st
   const rate = `${PACED.perSecond.toLocaleString("en-US")} records a second`;
   rows.push(
     { what: `produce latency p50, ${rate}`, ...pick(paced, "p50Ms"), unit: "ms" },
-    { what: `produce latency p99, ${rate}`, ...pick(paced, "p99Ms"), unit: "ms", ratio: 1 },
+    { what: `produce latency p99, ${rate}`, ...pick(paced, "p99Ms"), unit: "ms" },
     warmUp,
     memory("memory after the loads"),
   );

@@ -13,7 +13,8 @@ declare global {
 export function createProbe() {
   const TIMEOUT_MS = 60_000;
   const POLL_MS = 20;
-  const READING_MS = 2000;
+  const READING_MS = 5000;
+  const read = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, READING_MS));
   const nextFrame = (): Promise<number> => new Promise(requestAnimationFrame);
   const nextTask = (): Promise<unknown> =>
     new Promise((resolve) => {
@@ -55,9 +56,9 @@ export function createProbe() {
 
   /** The static picture is visible from the first frame in which its stylesheet has made it a container. */
   const pictureShown = async (): Promise<number> => {
-    while (document.readyState !== "complete" || document.querySelector(".picture")) {
+    while (document.readyState !== "complete" || document.querySelector(".picture, #opening")) {
       await nextFrame();
-      const picture = document.querySelector(".picture");
+      const picture = document.querySelector(".picture, #opening");
       if (picture && getComputedStyle(picture).containerType === "inline-size") {
         await nextTask();
         return Math.max(performance.now(), await firstPaint);
@@ -128,11 +129,7 @@ export function createProbe() {
       return entries.reduce((sum, entry) => sum + (entry.startTime <= until ? entry.transferSize : 0), 0) / 1024;
     },
 
-    /** On the landing page: the stored picture, or else the live one. */
-    playgroundPicture: (): Promise<number> =>
-      shown("step-index", "step-lab", "step-playground", "step-opening-picture, .cluster").then(() =>
-        performance.now(),
-      ),
+    read,
 
     /** From the click to the first line of output. It forgets the tasks before the click. */
     async runFirstBlock(): Promise<number> {
@@ -140,7 +137,7 @@ export function createProbe() {
       const run = await shown(...controls, ".primary");
       run.scrollIntoView({ block: "center" });
       // The labs around the block load meanwhile.
-      await new Promise((resolve) => setTimeout(resolve, READING_MS));
+      await read();
       await longestTask();
       const start = performance.now();
       run.click();

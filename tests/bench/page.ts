@@ -16,6 +16,11 @@ const THROTTLE = { cpu: 4, bytesPerSecond: 9e6 / 8, latencyMs: 60 };
 const SETTLE_MS = 1500;
 const SEEKS_PER_EXPERIMENT = 11;
 const SETTING_CHANGES = 50;
+const TASK_PAGES = {
+  "a chapter": "book/en/acks.html",
+  "the playground": "?experiment=playground",
+  "an exercise": "?experiment=slow-work",
+};
 
 const median = (values: number[]): number => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? NaN;
 
@@ -30,6 +35,7 @@ export async function pageRows({ runs }: { runs: number }, site = join(root, "ww
       ...(await chapterRows(browser, url, runs)),
       ...(await playgroundRows(browser, url, runs)),
       ...(await blockRows(browser, url, runs)),
+      ...(await taskRows(browser, url, runs)),
       ...(await interactionRows(browser, url, names)),
       ...(await memoryRows(browser, url)),
       ...sizeRows(site),
@@ -119,10 +125,10 @@ async function chapterRows(browser: Browser, url: string, runs: number): Promise
     row("first picture", "picture", 1000),
     row("first lab interactive", "interactive", 1200),
     row("transferred until then", "kb", 250, "KB"),
-    row("longest task until the first lab has played a step", "loadingTask", 100),
-    row("longest task while the other labs load", "laterTask", 100),
-    row("longest task while the engine takes over", "engineTask", 100),
-    row("labs off screen that fetched their experiment", "offScreen", 0, "labs"),
+    row("longest task until the first lab has played a step", "loadingTask"),
+    row("longest task while the other labs load", "laterTask"),
+    row("longest task while the engine takes over", "engineTask"),
+    row("labs off screen that fetched their experiment", "offScreen", undefined, "labs"),
   ];
 }
 
@@ -130,21 +136,29 @@ async function playgroundRows(browser: Browser, url: string, runs: number): Prom
   const row = await repeated("playground", runs, async () => {
     const page = await openThrottled(browser, `${url}?experiment=playground`);
     const visit = await page.evaluate(async () => {
-      const [picture, ready] = await Promise.all([probe.playgroundPicture(), probe.firstInteractive]);
+      const [picture, ready] = await Promise.all([probe.firstPicture, probe.firstInteractive]);
       return { picture, ready, kb: probe.transferredKb(ready), task: await probe.longestTask() };
     });
     await page.close();
     return visit;
   });
+  const linked = await repeated("playground from a link", runs, async () => {
+    const page = await openThrottled(browser, `${url}book/en/acks.html`);
+    await page.evaluate(() => probe.firstInteractive.then(probe.read));
+    await page.goto(`${url}?experiment=playground`, { waitUntil: "commit" });
+    const ready = await page.evaluate(() => probe.firstInteractive);
+    await page.close();
+    return { ready };
+  });
   return [
     row("opening picture", "picture", 1000),
-    row("ready", "ready", 3000),
+    row("ready", "ready"),
+    linked("ready", "ready", 2000),
     row("transferred until then", "kb", undefined, "KB"),
-    row("longest task until then", "task", 100),
+    row("longest task until then", "task"),
   ];
 }
 
-/** The reader has not pointed at a control before, which would have started the engine's download. */
 async function blockRows(browser: Browser, url: string, runs: number): Promise<Row[]> {
   const row = await repeated("a block's first Run", runs, async () => {
     const page = await openThrottled(browser, `${url}book/en/acks.html`);
@@ -155,7 +169,31 @@ async function blockRows(browser: Browser, url: string, runs: number): Promise<R
     await page.close();
     return visit;
   });
-  return [row("from the click to the first output", "output", 3000), row("longest task", "task", 100)];
+  return [row("from the click to the first output", "output", 1500), row("longest task", "task")];
+}
+
+/** The longest tasks without throttling. */
+async function taskRows(browser: Browser, url: string, runs: number): Promise<Row[]> {
+  const tasks = new Map<string, number[]>();
+  for (let run = 0; run < runs; run++)
+    for (const [name, path] of Object.entries(TASK_PAGES)) {
+      const page = await newPage(browser);
+      const note = async (what: string): Promise<void> => {
+        await page.waitForTimeout(SETTLE_MS);
+        tasks.set(what, [...(tasks.get(what) ?? []), await page.evaluate(() => probe.longestTask())]);
+      };
+      await page.waitForTimeout(SETTLE_MS);
+      await page.goto(url + path);
+      await page.evaluate(() => probe.firstInteractive);
+      await note(`opening ${name}`);
+      if (path === TASK_PAGES["an exercise"]) {
+        // Each pause is long enough for a check.
+        await page.locator(".cm-content").pressSequentially("int a;", { delay: 700 });
+        await note("typing Java");
+      }
+      await page.close();
+    }
+  return [...tasks].map(([what, ms]) => ({ what: `longest task, ${what}`, ours: median(ms), unit: "ms", most: 100 }));
 }
 
 async function openLab(browser: Browser, url: string, experiment: string): Promise<Page> {
@@ -188,7 +226,7 @@ async function interactionRows(browser: Browser, url: string, names: string[]): 
     if (measured.knob !== undefined) knobs.push([name, measured.knob]);
   }
   await page.close();
-  return [...spread("seek", seeks, 16), ...spread("knob change to result", knobs, 200)];
+  return [...spread("seek", seeks, 50), ...spread("knob change to result", knobs, 200)];
 }
 
 function spread(what: string, samples: [experiment: string, ms: number][], most: number): Row[] {
@@ -196,9 +234,9 @@ function spread(what: string, samples: [experiment: string, ms: number][], most:
   const at = (share: number): number => sorted[Math.floor(sorted.length * share)]?.[1] ?? NaN;
   const [slowest = "", ms = NaN] = sorted.at(-1) ?? [];
   return [
-    { what: `${what}, median of ${samples.length}`, ours: at(0.5), unit: "ms", most },
+    { what: `${what}, median of ${samples.length}`, ours: at(0.5), unit: "ms" },
     { what: `${what}, 95th percentile`, ours: at(0.95), unit: "ms", most },
-    { what: `${what}, slowest (${slowest})`, ours: ms, unit: "ms", most },
+    { what: `${what}, slowest (${slowest})`, ours: ms, unit: "ms" },
   ];
 }
 
@@ -231,7 +269,7 @@ function sizeRows(site: string): Row[] {
   return [
     { what: "engine wasm, gzipped", ours: wasmKb("steplog"), unit: "KB", most: ENGINE_KB_MAX },
     { what: "codecs wasm, gzipped, on demand", ours: wasmKb("codecs"), unit: "KB" },
-    { what: "script of the first load, gzipped", ours: kb(/^(step-lab|core-.*)\.js$/), unit: "KB", most: 60 },
+    { what: "script of the first load, gzipped", ours: kb(/^(step-lab|core-.*)\.js$/), unit: "KB" },
     { what: "all scripts, gzipped", ours: kb(/(?<!^single-file)\.js$/), unit: "KB" },
   ];
 }

@@ -16,6 +16,7 @@ const PARTS = [
   "live",
   "report",
   "engine",
+  "requests",
   "native",
   "cluster",
   "groups",
@@ -90,6 +91,12 @@ if (wants("engine")) {
   cargoBuild("--release", "--example", "engine-speed");
   const { engineRows } = await import("./engine.mjs");
   rows.push(...engineRows());
+}
+if (wants("requests")) {
+  buildSite();
+  if (values.binary === undefined) cargoBuild("--release");
+  const { requestRows } = await import("./requests.ts");
+  rows.push(...(await requestRows(options)));
 }
 if (["native", "cluster", "groups", "transactions", "share", "tools", "storage"].some(wants)) {
   install.java();

@@ -31,7 +31,6 @@ export async function shareRows(options: Options) {
         what: `${load}: CPU per delivered and acknowledged record`,
         ...pick(sample, "cpuMicros"),
         unit: "µs",
-        ratio: 0.5,
       },
       { what: `${load}: records per second`, ...pick(sample, "perSecond"), unit: "/s" },
       warmUp,

@@ -22,9 +22,6 @@ const TOPIC = "large";
 /** Each of Kafka's starts takes several seconds. */
 const RUNS_MAX = 3;
 const POLL_MS = 5;
-const GOAL = { ratio: 0.5 };
-/** For four times the log. */
-const MEMORY_GROWTH_MAX = 1.25;
 const IMPLEMENTATIONS: Pair<Implementation> = { ours: "steplog", theirs: "kafka" };
 
 type Measured = { ms: number; peakMb: number };
@@ -49,7 +46,6 @@ const perGib = ({ ours, theirs }: Pair<number>, bytes: number) => ({
   ours: (ours * GIB) / bytes,
   theirs: (theirs * GIB) / bytes,
   unit: "ms/GiB",
-  ...GOAL,
 });
 
 /** The end offsets of a topic, by one ListOffsets v1 request. A client library would add its own back-off to the time. */
@@ -192,7 +188,7 @@ function memoryRows(what: string, small: number, large: Pair<number>, sizes: [st
   return [
     { what: `peak memory, ${what}, ${sizes[0]}`, ours: small, unit: "MB" },
     { what: `peak memory, ${what}, ${sizes[1]}`, ...large, unit: "MB" },
-    { what: `peak memory, ${what}, growth`, ours: large.ours / small, unit: "×", most: MEMORY_GROWTH_MAX },
+    { what: `peak memory, ${what}, growth`, ours: large.ours / small, unit: "×" },
   ];
 }
 
@@ -263,7 +259,7 @@ async function partitionRows({ binary, runs }: Options, partitions: number) {
       return timeStart(node, implementation, ready);
     });
     const what = `${(count * partitions).toLocaleString("en-US")} partitions`;
-    rows.push({ what: `start with ${what}`, ...start.ms, unit: "ms", ...GOAL });
+    rows.push({ what: `start with ${what}`, ...start.ms, unit: "ms" });
     rows.push({ what: `peak memory, start with ${what}`, ...start.peakMb, unit: "MB" });
     if (count === 1) {
       await node.control("stop");

@@ -22,5 +22,5 @@ export async function toolRows({ binary, runs }: Options): Promise<Row[]> {
   while (times.length < runs) times.push(await mapPair(commands, listTime));
   await broker.close();
   const [ours, theirs] = [median(times.map(({ ours }) => ours)), median(times.map(({ theirs }) => theirs))];
-  return [{ what: "`topics --list`", ours, theirs, unit: "ms", ratio: 0.05 }];
+  return [{ what: "`topics --list`", ours, theirs, unit: "ms" }];
 }

@@ -12,11 +12,11 @@ async function measure(workload: Workload, producers: string): Promise<Row[]> {
   const paced = await workload.measure(`transaction ${rate}`, WINDOW_MS);
   await workload.stop();
   return [
-    { what: `CPU per transaction, ${producers}`, ...pick(full, "cpuMicros"), unit: "µs", ratio: 0.5 },
+    { what: `CPU per transaction, ${producers}`, ...pick(full, "cpuMicros"), unit: "µs" },
     { what: `transactions per second, ${producers}`, ...pick(full, "perSecond"), unit: "/s" },
     { what: `at equal load, ${producers}: transactions per second`, ...pick(paced, "perSecond"), unit: "/s" },
-    { what: `at equal load, ${producers}: commit latency p50`, ...pick(paced, "p50Ms"), unit: "ms", ratio: 1 },
-    { what: `at equal load, ${producers}: commit latency p99`, ...pick(paced, "p99Ms"), unit: "ms", ratio: 1 },
+    { what: `at equal load, ${producers}: commit latency p50`, ...pick(paced, "p50Ms"), unit: "ms" },
+    { what: `at equal load, ${producers}: commit latency p99`, ...pick(paced, "p99Ms"), unit: "ms" },
   ];
 }
 

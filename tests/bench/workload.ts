@@ -19,6 +19,8 @@ export interface Pair<T> {
   theirs: T;
 }
 
+export type Broker = Pick<Target, "address" | "nodes" | "pid">;
+
 interface Sample {
   cpuMicros: number;
   perSecond: number;
@@ -57,7 +59,7 @@ export function startBrokers({ binary }: Options, nodes: 1 | 3 = 1, settings: Se
   return mapPair(nodes === 1 ? single : cluster, (start) => start(binary, { ...SETTINGS, ...settings }));
 }
 
-export const pidsOf = (target: Target) =>
+export const pidsOf = (target: Broker) =>
   Promise.all(Array.from({ length: target.nodes }, (_, at) => target.pid(at + 1)));
 
 export const total = (pids: number[], of: (pid: number) => number) => pids.reduce((sum, pid) => sum + of(pid), 0);
@@ -95,16 +97,21 @@ export class Workload {
   ) {}
 
   /** With the Go program, whose windows are in milliseconds, or in records for `share`. */
-  static start(brokers: Pair<Target>, mode: "groups" | "transactions" | "share", clients: number, options: Options) {
+  static start(
+    brokers: Pair<Broker>,
+    mode: "requests" | "groups" | "transactions" | "share",
+    clients: number,
+    options: Options,
+  ) {
     return Workload.#connect(brokers, (address) => [goProgram("load"), address, mode, String(clients)], options);
   }
 
   /** With Load.java, whose windows are in records. */
-  static startJava(brokers: Pair<Target>, options: Options) {
+  static startJava(brokers: Pair<Broker>, options: Options) {
     return Workload.#connect(brokers, (address) => javaCommand("tests/bench/Load.java", address).flat(), options);
   }
 
-  static async #connect(brokers: Pair<Target>, command: (address: string) => string[], options: Options) {
+  static async #connect(brokers: Pair<Broker>, command: (address: string) => string[], options: Options) {
     const loads = await mapPair(brokers, async (broker) => {
       const program = new Program(command(broker.address));
       await program.line(0);

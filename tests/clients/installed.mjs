@@ -68,8 +68,8 @@ export function pythonWith(library, wanted = VERSIONS[library]) {
 /** Builds the program in this folder of go/, unless Go finds it up to date. */
 export function goProgram(folder) {
   const program = join(home, "go", folder);
-  execFileSync(go(), ["build", "-buildvcs=false", "-o", program, `./${folder}`], {
-    cwd: join(here, "go"),
+  execFileSync(go(), ["build", "-buildvcs=false", "-o", program], {
+    cwd: join(here, "go", folder),
     stdio: "inherit",
   });
   return program;

@@ -1,6 +1,6 @@
-// The load of the group and transaction benchmarks (docs/internals/benchmarks.md). Arguments: bootstrap, mode, number of clients.
+// The load of the request, group and transaction benchmarks (docs/internals/benchmarks.md). Arguments: bootstrap, mode, number of clients.
 //
-// Mode first-record produces one record and prints it once a new group has consumed it. Modes groups and transactions
+// Mode first-record produces one record and prints it once a new group has consumed it. Modes requests, groups and transactions
 // read lines "OPERATION [PER_SECOND] MILLISECONDS", repeat the operation for that long, and print one line of JSON for
 // each. Without a rate, the operations run back to back. For mode share, see share.go.
 package main
@@ -85,6 +85,15 @@ func groupMember(group string) operations {
 	}
 }
 
+func producer(string) operations {
+	client := newClient()
+	return operations{"produce": func() time.Time {
+		start := time.Now()
+		check(client.ProduceSync(ctx, kgo.SliceRecord(make([]byte, 100))).FirstErr())
+		return start
+	}}
+}
+
 func transactionalProducer(id string) operations {
 	client := newClient(kgo.TransactionalID(id))
 	_, _, err := client.ProducerID(ctx)
@@ -137,7 +146,7 @@ func main() {
 		shareLoad(client, number(os.Args[3]))
 		return
 	}
-	create := map[string]func(string) operations{"groups": groupMember, "transactions": transactionalProducer}[os.Args[2]]
+	create := map[string]func(string) operations{"requests": producer, "groups": groupMember, "transactions": transactionalProducer}[os.Args[2]]
 	count := number(os.Args[3])
 	idle := make(chan operations, count)
 	var workers sync.WaitGroup
