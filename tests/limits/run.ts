@@ -21,6 +21,7 @@ const CASES = [...broker, ...partitions, ...share, ...fsyncs, ...experiments].fl
   })),
 );
 const CASE_SECONDS_MAX = 600;
+const REFERENCE_KEYS = 1_000_000;
 
 const { values, positionals } = parseArgs({ options: { binary: { type: "string" } }, allowPositionals: true });
 const chosen = CASES.filter(({ name }) => positionals.length === 0 || positionals.some((part) => name.includes(part)));
@@ -41,6 +42,16 @@ async function timeOut(): Promise<never> {
   throw new Error(`not finished after ${CASE_SECONDS_MAX} s`);
 }
 
+/** A fixed load without steplog, by which to compare the CPU times of two machines. */
+function referenceSeconds(): number {
+  const before = process.cpuUsage();
+  const keys = Array.from({ length: REFERENCE_KEYS }, (_, index) => String(Math.imul(index, 0x9e3779b1)));
+  keys.sort();
+  const { user, system } = process.cpuUsage(before);
+  return (user + system) / 1e6;
+}
+
+console.log(`Reference load: Node sorts ${REFERENCE_KEYS} strings in ${referenceSeconds().toFixed(2)} s of CPU`);
 let failed = 0;
 for (const each of chosen) {
   const harness = new Harness(values.binary ?? steplog, each.host);
