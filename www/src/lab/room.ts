@@ -100,7 +100,10 @@ export class Room implements ReactiveController {
     );
     // The stylesheet centres the book's static picture of the opening there.
     const centred = (heightOf(cluster) + (hasCaption ? rows - openingRows : 0) - PADDING_TOP - estimate) / 2;
-    cluster.style.setProperty("--top", `${Math.max(0, Math.min(centred, Math.floor(height - drawing)))}px`);
+    cluster.style.setProperty(
+      "--top",
+      `${Math.max(0, Math.min(centred, Math.floor(height - Math.max(estimate, drawing))))}px`,
+    );
     const isTight = (side: Side): boolean =>
       isStacked(brokers)
         ? drawing > height && cluster.matches(".dense")
