@@ -103,6 +103,10 @@ for (const viewport of [{ width: 1366, height: 650 }, PHONE])
       await addWorker(lab);
       const menu = lab.button(`Actions for ${name}`);
       await expect(menu).toBeInViewport();
+      // Without the pointer, as when time passes by itself.
+      await lab.button("+10 s").dispatchEvent("click");
+      await expect(lab.element.locator(".subscriber.group", { hasText: name })).toBeAttached();
+      await expect(menu).toBeInViewport();
       const top = (locator: Locator) => locator.evaluate((element) => element.getBoundingClientRect().top);
       await expect.poll(async () => (await top(menu)) < (await top(lab.element.locator(".clock")))).toBe(true);
     }

@@ -80,6 +80,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   readonly #motion = new Motion();
   readonly #rate = new RecordRate();
   #continuous = false;
+  /** It stays in view until the reader's next input. */
+  #addedCard: string | number | undefined;
   /** In the last render. */
   #shown: ShownPart | undefined;
 
@@ -99,6 +101,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
         this.#execute(detail);
       });
     this.addEventListener("keydown", this.#keydown);
+    for (const type of ["pointerdown", "wheel", "keydown"])
+      this.addEventListener(type, () => (this.#addedCard = undefined), { capture: true, passive: true });
   }
 
   override disconnectedCallback(): void {
@@ -235,7 +239,16 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     this.requestUpdate();
     // One more card can change the layout, which takes a second update.
     while (!(await this.updateComplete));
-    this.revealCard(added);
+    this.revealCard((this.#addedCard = added));
+  }
+
+  /** The cards above it grow when it joins its group. Only the picture scrolls, never the page. */
+  #keepInView(name: string | number): void {
+    const [card] = shapesIn(this.renderRoot, shape.card(name));
+    const picture = card?.closest(".cluster");
+    if (!card || !picture) return;
+    const [inner, outer] = [card.getBoundingClientRect(), picture.getBoundingClientRect()];
+    picture.scrollTop += Math.min(inner.top - outer.top, Math.max(0, inner.bottom - outer.bottom));
   }
 
   protected revealCard(card: string | number): void {
@@ -348,6 +361,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const shown = JSON.stringify(this.#shown);
     const { mode, share } = this.panelSize;
     this.#room.measure([...counts, shown, mode, share, ...topics.map((t) => t.partitions)].join(), this.drawer, shown);
+    if (this.#addedCard !== undefined) this.#keepInView(this.#addedCard);
     this.#motion.follow(this.renderRoot, this.#continuous && run.speed <= 1 && !this.#rate.isHigh);
   }
 }
