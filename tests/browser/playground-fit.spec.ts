@@ -129,6 +129,35 @@ test("three brokers with two topics of three partitions fit, with their keys, an
   await expect(picture.locator(".card:has(.wire.broken) h3")).toHaveText(["Broker 2"]);
 });
 
+for (const screen of ["laptop", "phone"] as const)
+  test(`on a ${screen}, a broker shows its countdown and its shutdown, and its logs stay`, async ({ lab, page }) => {
+    await page.setViewportSize(SCREENS[screen]);
+    await page.goto("/?lang=en&experiment=playground");
+    const card = lab.element.locator(".card.broker").nth(1);
+    const { height } = await boxOf(card.locator("header"));
+    await lab.button("Actions for Broker 2").click();
+    await lab.popover.getByRole("button", { name: /^Kill/ }).click();
+    await expect(card.getByText(/^\d s until the election$/)).toBeInViewport(WHOLE);
+    expect((await boxOf(card.locator("header"))).height).toBe(height);
+    await lab.button("Actions for Broker 1").click();
+    await lab.popover.getByRole("button", { name: /^Shut down/ }).click();
+    await expect(lab.element.locator(".card.broker .pill.warn")).toHaveText(["shutting down"]);
+  });
+
+test("on a phone, the settings of each card show their button", async ({ lab, page }) => {
+  await page.setViewportSize(SCREENS.phone);
+  await page.goto("/?lang=en&experiment=challenge-7-exactly-once");
+  const menus = lab.element.getByRole("button", { name: /^Actions for/ });
+  await expect(menus.first()).toBeVisible();
+  for (const menu of await menus.all()) {
+    await menu.click();
+    await lab.button("Settings…").click();
+    await lab.popover.getByRole("button", { name: /^\+|=/ }).first().click();
+    await expect(lab.popover.locator(".primary")).toBeInViewport(WHOLE);
+    await page.keyboard.press("Escape");
+  }
+});
+
 for (const { screen, side, grow, shrink, orientation } of [
   { screen: "laptop", side: "width", grow: "ArrowLeft", shrink: "ArrowRight", orientation: "vertical" },
   { screen: "phone", side: "height", grow: "ArrowUp", shrink: "ArrowDown", orientation: "horizontal" },

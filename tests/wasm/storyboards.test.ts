@@ -81,6 +81,10 @@ for (const lesson of lessons)
           const before = shots[index - 1];
           if (!before) continue;
           assert.ok(before.event < shot.event, where);
+          for (const { from } of shot.rounds.flat()) {
+            const statusIn = ({ scene }: Shot) => scene.clients.find(({ name }) => name === from)?.status;
+            assert.notDeepEqual([before, shot].map(statusIn), ["crashed", "running"], `${where}: ${from} sends`);
+          }
           // Repeats are merged, so a log may grow again without a message of its own.
           const receivers = shots.slice(0, index + 1).flatMap(({ rounds }) => rounds.flat().map(({ to }) => to));
           // A paused broker got its requests in an earlier step.

@@ -33,7 +33,8 @@ export async function place(element: HTMLElement, anchor: DOMRect, lab: Element)
       size({
         ...inside,
         apply: ({ availableHeight }) => {
-          element.style.maxHeight = `${Math.min(HEIGHT_MAX, availableHeight)}px`;
+          // The settings end with their buttons, which must be in view.
+          element.style.maxHeight = `${Math.min(element.matches(".settings") ? Infinity : HEIGHT_MAX, availableHeight)}px`;
         },
       }),
     ],

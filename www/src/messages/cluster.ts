@@ -61,7 +61,9 @@ const en = {
   recovered: (from: Status): string =>
     from === "power-cut" ? "back after power loss" : from === "disk-lost" ? "back with an empty disk" : "restarted",
   expiringSession: (seconds: number, leads: boolean): string =>
-    `The controller waits ${seconds} s more for a heartbeat, then ${leads ? "elects new leaders" : "removes it from the ISR"}.`,
+    `${seconds} s until ${leads ? "the election" : "it leaves the ISR"}`,
+  waitsForHeartbeat: (setting: string): string => `The controller still waits for a heartbeat (${setting})`,
+  shuttingDown: "shutting down",
   isolated: "isolated",
   cutOff: (peers: string): string => `no link to ${peers}`,
   roles: {
@@ -223,8 +225,9 @@ const zh: ClusterMessages = {
   },
   restarted: "已重启",
   recovered: (from) => (from === "power-cut" ? "断电后重启" : from === "disk-lost" ? "换空盘后重启" : "已重启"),
-  expiringSession: (seconds, leads) =>
-    `控制器再等 ${seconds} 秒心跳，超时后${leads ? "重新选举 leader" : "把它移出 ISR"}。`,
+  expiringSession: (seconds, leads) => `${seconds} 秒后${leads ? "重新选举" : "移出 ISR"}`,
+  waitsForHeartbeat: (setting) => `控制器仍在等待心跳（${setting}）`,
+  shuttingDown: "正在关闭",
   isolated: "已隔离",
   cutOff: (peers) => `与 ${peers} 断连`,
   roles: {

@@ -129,13 +129,15 @@ impl Observer<'_> {
     }
 
     fn nodes(&self) -> Vec<NodeView> {
-        let nodes = self.snapshot.lab.experiment().cluster.nodes.iter().filter_map(|node| {
+        let lab = self.snapshot.lab;
+        let nodes = lab.experiment().cluster.nodes.iter().filter_map(|node| {
             Some(NodeView {
                 id: node.id,
                 broker: node.roles.contains(&Role::Broker),
                 controller: node.roles.contains(&Role::Controller),
                 active_controller: self.active_controller() == Some(node.id),
                 status: self.node_status(node.id)?,
+                is_shutting_down: lab.world().is_shutting_down(*lab.servers().get(&node.id)?),
                 recovered_from: self.recovered_from(node.id),
                 expiring_session: self.snapshot.is_live().then(|| self.expiring_session(node.id)).flatten(),
             })

@@ -186,6 +186,8 @@ pub struct NodeView {
     pub controller: bool,
     pub active_controller: bool,
     pub status: Status,
+    /// During a controlled shutdown, in which it still runs.
+    pub is_shutting_down: bool,
     /// How it last went down, once it serves again. A pause does not count.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recovered_from: Option<Status>,

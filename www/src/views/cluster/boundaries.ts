@@ -11,6 +11,8 @@ export interface Boundary {
   kind: BoundaryKind;
   offset: number;
   label: string;
+  /** It has no label then, and shows only while a link in the page's text highlights it. */
+  isHidden: boolean;
 }
 
 export interface PlacedBoundary extends Boundary {
@@ -33,10 +35,11 @@ export function boundariesOf(
 ): Boundary[] {
   const found: Boundary[] = [];
   const add = (kind: BoundaryKind, offset: number | undefined, name = text[kind]): void => {
-    if (offset !== undefined) found.push({ kind, offset, label: `${name} ${offset}` });
+    const isHidden = kind === "highWatermark" && !details.includes("high-watermarks");
+    if (offset !== undefined) found.push({ kind, offset, label: isHidden ? "" : `${name} ${offset}`, isHidden });
   };
   if (replica.logStart > 0) add("logStartOffset", replica.logStart);
-  if (partition.replicas.length > 1 && details.includes("high-watermarks")) add("highWatermark", replica.highWatermark);
+  if (partition.replicas.length > 1) add("highWatermark", replica.highWatermark);
   if (replica.node !== partition.leader && partition.replicas.length > 1) return found;
   add("lastStableOffset", partition.lastStableOffset);
   for (const { id, offsets, protocol } of groups) {
@@ -54,7 +57,7 @@ export function placeBoundaries(
   xOf: (offset: number) => number,
   stripWidth: number,
 ): PlacedBoundary[] {
-  const sorted = boundaries.toSorted((a, b) => a.offset - b.offset);
+  const sorted = boundaries.filter(({ isHidden }) => !isHidden).toSorted((a, b) => a.offset - b.offset);
   const bars = sorted.map((boundary, index) => {
     const before = sorted.slice(0, index).filter(({ offset }) => xOf(offset) === xOf(boundary.offset)).length;
     return { ...boundary, x: xOf(boundary.offset) + before * BAR_GAP };
@@ -76,5 +79,6 @@ export function placeBoundaries(
       break;
     }
   }
-  return placed;
+  const hidden = boundaries.filter(({ isHidden }) => isHidden);
+  return [...placed, ...hidden.map((bar) => ({ ...bar, x: xOf(bar.offset), line: 0, left: 0, width: 0 }))];
 }

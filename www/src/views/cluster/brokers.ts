@@ -99,11 +99,11 @@ function nodeCard(node: NodeView, picture: Picture): TemplateResult {
     ${layout.tiles ? html`<span class="note">${onlyTopic(picture)}</span>` : nothing}
     ${only?.partition.replicas.length === 1 ? html`<span class="note">${picture.details.includes("partition-numbers") ? partitionName(only.partition) : only.partition.topic}</span>` : nothing}
     ${scene.partitions.length === 0 ? html`<span class="note">${text.noTopics}</span>` : nothing}
-    ${only?.role ? pill(text.roles[only.role], ROLE_TONES[only.role]) : nothing} ${statusPill(node.status, picture)}
-    ${node.recoveredFrom && node.status === "running" ? pill(text.recovered(node.recoveredFrom), "plain") : nothing}
+    ${only?.role ? pill(text.roles[only.role], ROLE_TONES[only.role]) : nothing} ${nodePill(node, picture)}
     ${only?.replica.isTruncated ? pill(text.truncatedTo(only.replica.logEnd), "warn") : nothing}
     ${hasQuorum(scene) && node.activeController ? pill(text.activeController, scene.voters ? "violet" : "plain") : nothing}
     ${voterPill(node, picture)} ${cutPill(String(node.id), picture)} ${metadataLog(node, picture)}
+    ${expiringSession(node, picture)}
   `;
   const action = cardAction(String(node.id), picture);
   return html`<div
@@ -115,7 +115,7 @@ function nodeCard(node: NodeView, picture: Picture): TemplateResult {
   >
     ${action.mark}
     ${isCut(String(node.id), picture) ? html`<span class="wire broken">${icon("close")}</span>` : nothing}
-    ${cardHeader("broker", name, pills, { node: node.id }, picture)} ${expiringSession(node, picture)}
+    ${cardHeader("broker", name, pills, { node: node.id }, picture)}
     ${logs.filter((log) => !tiled.includes(log)).map(({ partition, replica, role }) => (only ? logStrip(partition, replica, picture) : namedLog(partition, replica, role, picture)))}
     ${
       tiled.length > 0
@@ -127,6 +127,12 @@ function nodeCard(node: NodeView, picture: Picture): TemplateResult {
   </div>`;
 }
 
+function nodePill({ status, isShuttingDown, recoveredFrom }: NodeView, picture: Picture): unknown {
+  if (status !== "running") return statusPill(status, picture);
+  if (isShuttingDown) return pill(picture.text.shuttingDown, "warn");
+  return recoveredFrom ? pill(picture.text.recovered(recoveredFrom), "plain") : nothing;
+}
+
 /** Until the controller fences a broker, that broker stays the leader and in the ISR. */
 function expiringSession(
   { id, expiringSession }: NodeView,
@@ -135,9 +141,9 @@ function expiringSession(
   if (!expiringSession) return nothing;
   const { untilUs, timeoutMs } = expiringSession;
   const leads = scene.partitions.some(({ leader }) => leader === id);
-  return html`<p class="session">
-    ${text.expiringSession(Math.ceil(Math.max(0, untilUs - us) / 1e6), leads)}
-    <code>broker.session.timeout.ms=${timeoutMs}</code>
+  const setting = `broker.session.timeout.ms=${timeoutMs}`;
+  return html`<p class="session" title=${text.waitsForHeartbeat(setting)}>
+    <span>${text.expiringSession(Math.ceil(Math.max(0, untilUs - us) / 1e6), leads)}</span> <code>${setting}</code>
   </p>`;
 }
 

@@ -758,13 +758,26 @@ const cardStyles = css`
     line-height: 1.25;
     overflow-wrap: anywhere;
   }
+  /* It takes only the room that the header's line has left, so that the logs stay in place. */
   .session {
+    display: flex;
+    flex: 1;
+    flex-wrap: wrap;
+    column-gap: 8px;
+    contain: inline-size;
+    height: 1lh;
+    overflow: hidden;
     color: var(--_warn);
     font-size: 12px;
     font-weight: 600;
-    overflow-wrap: anywhere;
+    white-space: nowrap;
+  }
+  .session span {
+    overflow: hidden;
+    text-overflow: ellipsis;
   }
   .session code {
+    font-size: 11px;
     font-weight: 400;
   }
   .on-highlight:not(.highlighted) {

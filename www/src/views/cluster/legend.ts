@@ -31,7 +31,9 @@ export function legend(picture: Picture): TemplateResult {
   const missing = isBehind ? (["missing"] as const) : [];
   const states = new Set([...inLogs, ...inClients, ...missing].filter((state) => state !== undefined));
   const unlabelled = layout.labelLines > 0 ? [] : logs;
-  const bars = unlabelled.flatMap(({ partition, replica }) => boundariesOf(partition, replica, picture));
+  const bars = unlabelled
+    .flatMap(({ partition, replica }) => boundariesOf(partition, replica, picture))
+    .filter(({ isHidden }) => !isHidden);
   const readers = new Set(logs.flatMap(({ partition }) => partition.positions ?? []).map(({ client }) => client));
   const [reader] = readers.size === 1 ? scene.clients.filter(({ name }) => readers.has(name)) : [];
   const cells = logs.flatMap(({ replica }) => replica.cells.flatMap((cell) => cell ?? []));

@@ -101,9 +101,6 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
     layout.sizesHeight ? batchSizes(replica, xOf, layout) : nothing,
     columns.map(column),
     boundaries.map((placed) => boundary(placed, layout)),
-    partition.replicas.length > 1 && !picture.details.includes("high-watermarks")
-      ? hiddenHighWatermark(xOf(replica.highWatermark), layout)
-      : nothing,
     cursors(partition, replica, xOf, picture),
   ];
   const strip = html`<svg
@@ -205,20 +202,13 @@ function gap(
   </g>`;
 }
 
-/** It shows only while a link in the page's text highlights it. */
-function hiddenHighWatermark(x: number, { rulerHeight, cellHeight }: Layout): SVGTemplateResult {
-  return svg`<g class="boundary highWatermark on-highlight" data-shape=${shape.boundary("highWatermark")}>
-    <line x1=${x} x2=${x} y1=${rulerHeight - 2} y2=${rulerHeight + cellHeight + 2} />
-  </g>`;
-}
-
-function boundary({ kind, label, x, line, left, width }: PlacedBoundary, layout: Layout): SVGTemplateResult {
+function boundary({ kind, label, isHidden, x, line, left, width }: PlacedBoundary, layout: Layout): SVGTemplateResult {
   const bottom = layout.rulerHeight + layout.cellHeight + layout.sizesHeight;
   const baseline = bottom + (line + 1) * LABEL_LINE - 2;
   const isBefore = left + width <= x;
   // A bar reaches down to its label only if it cannot cross a label on the way.
   const reachesLabel = layout.labelLines > 0 && line === 0 && (isBefore || left >= x);
-  return svg`<g class="boundary ${kind}" data-shape=${shape.boundary(kind)}>
+  return svg`<g class="boundary ${kind} ${isHidden ? "on-highlight" : ""}" data-shape=${shape.boundary(kind)}>
     <title .textContent=${label}></title>
     <line x1=${x} x2=${x} y1=${layout.rulerHeight - 3} y2=${reachesLabel ? baseline + 1 : bottom - layout.sizesHeight + 2} />
     ${
