@@ -77,6 +77,7 @@ pub mod metadata;
 pub mod native;
 mod network;
 pub mod node;
+mod numbered;
 mod pasted;
 #[doc(hidden)]
 pub mod raft;

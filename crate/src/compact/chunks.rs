@@ -92,7 +92,8 @@ impl<T> Chunks<T> {
     fn make_room(&mut self, at: Position) -> (&mut Vec<T>, usize) {
         let (mut chunk, mut index) = at.parts();
         match self.chunks.get_mut(chunk) {
-            None => self.chunks.insert(0, Vec::new()),
+            // Many maps keep one large item, such as a log's only segment. A vector would begin with room for four.
+            None => self.chunks = vec![Vec::with_capacity(1)],
             Some(full) if full.len() == CHUNK_ITEMS_MAX => {
                 // Ascending keys leave full chunks.
                 let kept = if index == CHUNK_ITEMS_MAX { index } else { CHUNK_ITEMS_MAX / 2 };

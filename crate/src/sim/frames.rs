@@ -7,6 +7,7 @@ use super::link::peer_of;
 use super::trace::{Cause, Event, EventKind, LostIn, LostWhy};
 use crate::disk::Slice;
 use crate::node::{Address, ConnId, EffectKind, EventId, Input, Instant, OpenedBy};
+use crate::numbered;
 use crate::ordered::BTreeMap;
 
 /// More than a client has in flight. Older requests without a response were sent with acks=0.
@@ -105,11 +106,11 @@ impl Frames {
 
     /// The frame with this number, unless it was pruned.
     pub(crate) fn get(&self, number: usize) -> Option<&Frame> {
-        self.frames.get(self.numbers.binary_search(&number).ok()?)
+        self.frames.get(position(&self.numbers, number)?)
     }
 
     fn get_mut(&mut self, number: usize) -> Option<&mut Frame> {
-        self.frames.get_mut(self.numbers.binary_search(&number).ok()?)
+        self.frames.get_mut(position(&self.numbers, number)?)
     }
 
     fn push(&mut self, frame: Frame) {
@@ -142,15 +143,15 @@ impl Frames {
         let current = self.frames.iter().filter(|frame| is_current(frame));
         let related = current.flat_map(|frame| [frame.copy_of, frame.header.and_then(|header| header.answers)]);
         for number in related.filter_map(|write| self.index_of(write?)).chain(self.open_requests.values().copied()) {
-            if let Ok(index) = self.numbers.binary_search(&number) {
+            if let Some(index) = position(&self.numbers, number) {
                 kept[index] = true;
             }
         }
         let (mut of_frames, mut of_numbers) = (kept.iter(), kept.iter());
         self.frames.retain(|_| of_frames.next() == Some(&true));
         self.numbers.retain(|_| of_numbers.next() == Some(&true));
-        self.by_write.retain(|_, number| self.numbers.binary_search(number).is_ok());
-        self.copies.retain(|original, _| self.numbers.binary_search(original).is_ok());
+        self.by_write.retain(|_, number| position(&self.numbers, *number).is_some());
+        self.copies.retain(|original, _| position(&self.numbers, *original).is_some());
     }
 
     /// The number of a write's frame.
@@ -305,6 +306,10 @@ impl Frames {
         let request = self.get(request)?;
         Some(Header { answers: Some(request.write), ..request.header? })
     }
+}
+
+fn position(numbers: &[usize], number: usize) -> Option<usize> {
+    numbered::index_of(numbers, number, |number| *number)
 }
 
 /// The size prefix and the fixed part of a request header, padded with zeros.

@@ -1,6 +1,7 @@
 //! Follows each record of a real producer from its first request to its acknowledgement.
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 use bytes::Bytes;
 
@@ -18,8 +19,8 @@ const ACKNOWLEDGED_MAX: usize = 64;
 
 #[derive(Clone, Default)]
 pub(crate) struct Sends {
-    /// Oldest first.
-    in_flight: VecDeque<Attempt>,
+    /// Oldest first. Shared with keyframes.
+    in_flight: VecDeque<Arc<Attempt>>,
     /// How many of them start with each key and value. It spares searching thousands for every new batch.
     first_payloads: BTreeMap<u64, usize>,
     /// The last ones with sequence numbers, newest first.
@@ -135,15 +136,15 @@ impl Sends {
         if let Some(first) = attempt.records.first() {
             *self.first_payloads.entry(first.content.payload).or_default() += 1;
         }
-        self.in_flight.push_back(attempt);
+        self.in_flight.push_back(Arc::new(attempt));
     }
 
     fn take_attempt(&mut self, is_it: &dyn Fn(&Attempt) -> bool) -> Option<Attempt> {
-        self.remove_attempt(self.in_flight.iter().position(is_it)?)
+        self.remove_attempt(self.in_flight.iter().position(|attempt| is_it(attempt))?)
     }
 
     fn remove_attempt(&mut self, index: usize) -> Option<Attempt> {
-        let attempt = self.in_flight.remove(index)?;
+        let attempt = Arc::unwrap_or_clone(self.in_flight.remove(index)?);
         if let Some(first) = attempt.records.first()
             && let Some(count @ 2..) = self.first_payloads.remove(&first.content.payload)
         {

@@ -7,6 +7,7 @@ use bytes::Bytes;
 use super::partitions::is_user_topic;
 use super::{History, TAIL_OFFSETS, kept};
 use crate::node::{ObservedRecord, ProducerRecord, TopicPartition};
+use crate::numbered;
 use crate::ordered::BTreeMap;
 use crate::record::one_record_size_upper_bound;
 use crate::sim::{ProcessId, WriteId};
@@ -28,8 +29,8 @@ pub(crate) struct Sends {
     pub never_appended: (usize, usize),
     /// The first send of each value, key and topic.
     originals: BTreeMap<(Option<Bytes>, Option<Bytes>, String), usize>,
-    /// The batches of each Produce request.
-    requests: BTreeMap<WriteId, Vec<ProducerBatch>>,
+    /// The batches of each Produce request. Shared with checkpoints.
+    requests: BTreeMap<WriteId, Arc<[ProducerBatch]>>,
 }
 
 #[derive(Debug, Clone)]
@@ -127,7 +128,7 @@ impl Sends {
 
     /// Its index in [`Sends::recent`].
     pub fn index_of(&self, id: usize) -> Option<usize> {
-        self.recent.binary_search_by_key(&id, |send| send.id).ok()
+        numbered::index_of(&self.recent, id, |send| send.id)
     }
 
     pub fn get(&self, id: usize) -> Option<&Send> {
@@ -220,7 +221,7 @@ impl Sends {
         for batch in &batches {
             self.update(&batch.sends, |send| (send.state, send.in_network) = (SendState::InFlight, true));
         }
-        self.requests.insert(request, batches);
+        self.requests.insert(request, batches.into());
     }
 
     /// A frame has arrived or is lost. Returns whether it is a Produce request.
@@ -230,7 +231,7 @@ impl Sends {
     }
 
     pub(super) fn batches_in(&self, request: WriteId) -> &[ProducerBatch] {
-        self.requests.get(&request).map_or(&[], Vec::as_slice)
+        self.requests.get(&request).map_or(&[], Arc::as_ref)
     }
 
     /// The sends in a Produce request.
@@ -295,7 +296,7 @@ impl History {
             client.batches.retain(|_, batch| batch.sends.iter().any(is_open));
         }
         for terminal in self.terminals.values_mut() {
-            terminal.batches.retain(|_, (batch, _)| batch.sends.iter().any(is_open));
+            terminal.batches.retain(|_, entry| entry.0.sends.iter().any(is_open));
         }
         self.sends.requests = requests;
         for partition in self.partitions.values_mut() {

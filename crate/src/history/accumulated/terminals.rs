@@ -1,5 +1,7 @@
 //! The records of console tools and real clients. Their calls are not visible, so they are tracked by notes.
 
+use std::sync::Arc;
+
 use super::sends::ProducerBatch;
 use super::{History, SendState, Sender};
 use crate::history::story::sent_bytes;
@@ -16,8 +18,8 @@ pub(super) struct TerminalHistory {
     received: usize,
     sends: BTreeMap<CallId, usize>,
     last_call: Option<CallId>,
-    /// Each with the calls of its sends.
-    pub(super) batches: BTreeMap<u64, (ProducerBatch, Vec<CallId>)>,
+    /// Each with the calls of its sends. Shared with checkpoints.
+    pub(super) batches: BTreeMap<u64, Arc<(ProducerBatch, Vec<CallId>)>>,
 }
 
 impl History {
@@ -36,10 +38,10 @@ impl History {
             match note {
                 Note::BatchCreated { batch, partition } => {
                     let empty = ProducerBatch { partition: partition.clone(), sends: Vec::new() };
-                    terminal.batches.insert(*batch, (empty, Vec::new()));
+                    terminal.batches.insert(*batch, Arc::new((empty, Vec::new())));
                 }
                 Note::RecordBatched { call, batch } => {
-                    let Some((batch, calls)) = terminal.batches.get_mut(batch) else { continue };
+                    let Some((batch, calls)) = terminal.batches.get_mut(batch).map(Arc::make_mut) else { continue };
                     calls.push(*call);
                     let record = ProducerRecord { topic: batch.partition.topic.clone(), ..ProducerRecord::default() };
                     let id = *terminal.sends.entry(*call).or_insert_with(|| {
@@ -65,14 +67,15 @@ impl History {
                 Note::BatchCompleted { batch, .. }
                 | Note::BatchFailed { batch, .. }
                 | Note::BatchExpired { batch, .. } => {
-                    let Some((ProducerBatch { sends, .. }, calls)) = terminal.batches.remove(batch) else { continue };
+                    let Some(entry) = terminal.batches.remove(batch) else { continue };
+                    let (ProducerBatch { sends, .. }, calls) = &*entry;
                     let is_ok = matches!(note, Note::BatchCompleted { .. });
                     self.sends
-                        .set_pending_state(&sends, if is_ok { SendState::Acknowledged } else { SendState::Failed });
+                        .set_pending_state(sends, if is_ok { SendState::Acknowledged } else { SendState::Failed });
                     calls.iter().for_each(|call| _ = terminal.sends.remove(call));
                 }
                 Note::Observed(Observation::Batch { client, batch, partition, records, .. }) => {
-                    let ids = terminal.batches.get(batch).map_or(&[][..], |(batch, _)| &batch.sends);
+                    let ids = terminal.batches.get(batch).map_or(&[][..], |entry| &entry.0.sends);
                     for (id, record) in ids.iter().zip(records) {
                         self.sends.observe(*id, process, *client, record);
                     }

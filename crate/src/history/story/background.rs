@@ -33,9 +33,8 @@ impl StoryBuilder {
                 is_idle_share_heartbeat(request, response, events).unwrap_or(false)
             }
             key if !in_focus(key) => true,
-            ApiKey::FETCH => {
-                replicates_internal_topics(response, events) || self.is_idle_fetch(request, response, events)
-            }
+            ApiKey::FETCH => replicates_internal_topics(response, events)
+                .unwrap_or_else(|| self.is_idle_fetch(request, response, events)),
             ApiKey::CONSUMER_GROUP_HEARTBEAT => is_idle_heartbeat(request, response, events).unwrap_or(false),
             _ => false,
         }
@@ -54,15 +53,16 @@ impl StoryBuilder {
     }
 }
 
-/// Whether a follower appends to internal topics, and to no other, when this Fetch response arrives.
-fn replicates_internal_topics(response: Option<&Frame>, events: &dyn Events) -> bool {
-    let Some(Outcome::Delivered { event, .. }) = response.map(|response| response.outcome) else { return false };
+/// Whether a follower appends to internal topics, and to no other, when this Fetch response arrives. `None` if it
+/// appends nothing.
+fn replicates_internal_topics(response: Option<&Frame>, events: &dyn Events) -> Option<bool> {
+    let Outcome::Delivered { event, .. } = response?.outcome else { return None };
     let notes = events.get(event).into_iter().flat_map(|event| event.notes());
     let internal = notes.filter_map(|note| match note {
         Note::Appended { partition, .. } => Some(partition.topic.starts_with("__")),
         _ => None,
     });
-    internal.reduce(|all, this| all && this).unwrap_or(false)
+    internal.reduce(|all, this| all && this)
 }
 
 /// Whether a KIP-848 heartbeat neither joins nor leaves, and carries no subscription, assignment or error.
