@@ -1,10 +1,10 @@
 // Compiles the experiments into what the page fetches from www/public/experiments: `<name>.bin` for each,
 // index.json with the groups of book/lessons.toml and the experiments that run in a page, and their search indexes.
-import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { type CompiledExperiment, compileCatalog, setJavaLibrary } from "../pkg/steplog.js";
-import { SOURCES_DIRECTORY, compareNames } from "../src/bin/authoring-files.js";
+import { SOURCES_FILE, type Sources } from "../src/bin/authoring-files.js";
 import { didYouMean } from "../src/bin/command.js";
 import { experimentName, readExperiment } from "../src/bin/experiment-file.js";
 import { loadEngine } from "../src/engine/node.js";
@@ -27,22 +27,24 @@ export interface Experiments extends Curriculum {
 
 const fileOf = (name: string): string => join(root, "book/experiments", name, "experiment.toml");
 
-function builtInNames(): string[] {
+/** `challenge-10` follows `challenge-9`. */
+function builtInSources(): Sources {
   return readdirSync(join(root, "book/experiments"))
     .filter((name) => existsSync(fileOf(name)))
-    .sort(compareNames);
+    .sort((a, b) => a.localeCompare(b, "en", { numeric: true }))
+    .map((name) => [name, readExperiment(fileOf(name))]);
 }
 
 /** What the package's `list` and `new` read. They are outside its site, because no page loads them. */
 export function copySources(dist: string): void {
-  for (const name of builtInNames()) cpSync(fileOf(name), join(dist, SOURCES_DIRECTORY, `${name}.toml`));
+  writeFileSync(join(dist, SOURCES_FILE), JSON.stringify(builtInSources()));
 }
 
 /** Compiles the built-in experiments and `files`. A file replaces the built-in experiment of its name. */
 export function compileExperiments(files: string[] = []): Experiments {
   loadEngine();
   setJavaLibrary(readJavaLibrary());
-  const builtIn = builtInNames().map((name): [string, string] => [name, readExperiment(fileOf(name))]);
+  const builtIn = builtInSources();
   const own = files.map((file): [string, string, string] => [experimentName(file), file, readExperiment(file)]);
   const all = compileCatalog({ experiments: builtIn, files: own });
   const sources = new Map([...builtIn, ...own.map(([name, , text]) => [name, text] as const)]);

@@ -37,7 +37,7 @@ pub(crate) struct Listing<'a> {
 
 impl Listing<'_> {
     fn summaries(&self) -> Result<Vec<Summary>, Message> {
-        self.catalog.summaries().map_err(|error| error.message)
+        self.catalog.summaries().map_err(|error| error.to_message())
     }
 
     /// Those that match, best first, or all for an empty query.
@@ -53,7 +53,9 @@ impl Listing<'_> {
 
     /// Compiles the matches, which takes much longer than finding them.
     pub fn lessons(&self, query: &str) -> Result<Vec<Lesson>, Message> {
-        self.find(&self.summaries()?, query)?.iter().map(|found| self.catalog.lesson(&found.name)).collect()
+        let all = self.summaries()?;
+        let lessons = self.find(&all, query)?.into_iter().filter_map(|found| self.catalog.lesson(&found.name));
+        lessons.map(|lesson| lesson.map_err(|error| error.to_message())).collect()
     }
 
     /// In a pipe, the whole list has one line for each experiment, however long.

@@ -215,7 +215,7 @@ pub fn list_command(
     let BuiltInSources(experiments) = sources.to_rust()?;
     let catalog = Catalog { experiments: &experiments };
     let listing = Listing { catalog, words_file, language: language(lang) };
-    let built_in = experiments.iter().any(|(name, _)| name == query).then(|| catalog.lesson(query)).transpose()?;
+    let built_in = catalog.lesson(query).transpose()?;
     output_to_js(match built_in.or(compiled.as_deref().map(Lesson::from_bytes).transpose()?) {
         Some(lesson) => listing.one(default_entry(&lesson)?)?,
         None => listing.matches(query, is_terminal),

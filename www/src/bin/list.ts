@@ -17,8 +17,10 @@ export const list: Command = {
     const { values, positionals } = parse("list", args);
     const [query, lang] = [positionals.join(" "), oneOf("--lang", values.lang, ["en", "zh"])];
     loadEngine();
-    loadJava();
+    const sources = readSources();
+    // A search compiles nothing.
+    if (query === "" || sources.some(([name]) => name === query)) loadJava();
     const compiled = isPathQuery(query, existsSync(fileAt(query))) ? loadExperiment(query, lang).compiled : undefined;
-    return printOutput(listCommand(readSources(), words, query, compiled, lang, process.stdout.isTTY));
+    return printOutput(listCommand(sources, words, query, compiled, lang, process.stdout.isTTY));
   },
 };

@@ -4,36 +4,26 @@
 import TABLE from "../../../crate/src/commands/commands.json";
 import { messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
-import { broker } from "./broker.js";
-import { check } from "./check.js";
 import { type Command, UsageError, didYouMean, NeedsNative, installNative } from "./command.js";
 import { isChapter } from "./experiment-file.js";
-import { explain } from "./explain.js";
-import { exportCommand } from "./export.js";
-import { grade } from "./grade.js";
 import { helpOf } from "./help.js";
-import { html } from "./html.js";
-import { lab } from "./lab.js";
-import { list } from "./list.js";
 import { commandMessages } from "./messages.js";
 import { nativeBinary, ownVersion, runNative } from "./native.js";
-import { newCommand } from "./new.js";
 import type { CommandName } from "./options.js";
-import { run } from "./run.js";
-import { sweep } from "./sweep/sweep.js";
 
-const HANDLERS: Record<CommandName, Command> = {
-  broker,
-  check,
-  explain,
-  export: exportCommand,
-  grade,
-  html,
-  lab,
-  list,
-  new: newCommand,
-  run,
-  sweep,
+/** Loading them all would be a tenth of a short command's time. */
+const HANDLERS: Record<CommandName, () => Promise<Command>> = {
+  broker: async () => (await import("./broker.js")).broker,
+  check: async () => (await import("./check.js")).check,
+  explain: async () => (await import("./explain.js")).explain,
+  export: async () => (await import("./export.js")).exportCommand,
+  grade: async () => (await import("./grade.js")).grade,
+  html: async () => (await import("./html.js")).html,
+  lab: async () => (await import("./lab.js")).lab,
+  list: async () => (await import("./list.js")).list,
+  new: async () => (await import("./new.js")).newCommand,
+  run: async () => (await import("./run.js")).run,
+  sweep: async () => (await import("./sweep/sweep.js")).sweep,
 };
 
 const COMMANDS = TABLE.filter(({ builds }) => builds.includes("npm")).map(({ name, about, npmAbout = about }) => ({
@@ -90,7 +80,7 @@ async function main([name, ...args]: string[]): Promise<number> {
   if (name === "--version" || name === "-V") return print(`steplog ${ownVersion()}`);
   const command = COMMANDS.find((known) => known.name === name);
   if (!command) throw unavailable(name);
-  const handler = HANDLERS[command.name];
+  const handler = await HANDLERS[command.name]();
   return ownOf(args).some(isHelp)
     ? print(`${command.about}\n\n${helpOf(command.name, handler)}`)
     : handler.execute(args);

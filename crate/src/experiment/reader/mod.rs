@@ -70,15 +70,14 @@ impl<'a> Catalog<'a> {
         })
     }
 
-    pub fn lesson(self, name: &str) -> Result<Lesson, Message> {
-        read_lesson(name, &Catalog::file_of(name), self.text_of(name)?, Some(self)).map_err(|error| error.message)
+    /// `None` if there is none of this name.
+    pub fn lesson(self, name: &str) -> Option<Read<Lesson>> {
+        let (_, text) = self.experiments.iter().find(|(known, _)| known == name)?;
+        Some(read_lesson(name, &Catalog::file_of(name), text, Some(self)))
     }
 
     pub fn lessons(self) -> Read<Vec<Lesson>> {
-        self.experiments
-            .iter()
-            .map(|(name, text)| read_lesson(name, &Catalog::file_of(name), text, Some(self)))
-            .collect()
+        self.experiments.iter().filter_map(|(name, _)| self.lesson(name)).collect()
     }
 }
 
