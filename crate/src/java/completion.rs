@@ -50,7 +50,7 @@ impl Library {
                 contexts[0] = context(&listings.outlines[0]);
                 listings
                     .translate(&contexts, &mut |library, units| {
-                        compiler::complete(library, units, &sources).map(|all| found = all)
+                        compiler::complete(library, &units, &sources).map(|all| found = all)
                     })
                     .ok();
                 break;

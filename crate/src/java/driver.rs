@@ -1,8 +1,10 @@
 //! The steps from listings to programs: completion, parsing and compilation.
 
+use std::rc::Rc;
+
 use serde::Serialize;
 
-use super::compiler::{self, Declarations, Error, Unresolved, Usage};
+use super::compiler::{self, Declarations, Error, Generation, Unresolved, Usage};
 use super::correction::{Correction, add_imports, correct};
 use super::fragment::{Completed, Context, Listing, split_public_classes};
 use super::syntax::tree::{Access, Position, Unit};
@@ -44,7 +46,7 @@ impl CompileError {
 /// The class library, parsed and resolved once for every compilation.
 pub(crate) struct Library {
     names: Vec<String>,
-    declarations: Declarations,
+    declarations: Rc<Declarations>,
 }
 
 /// Takes the library's files one at a time, so that a page can yield between them.
@@ -62,7 +64,7 @@ pub(crate) struct Listings<'a> {
     pub outlines: Vec<Outline<'a>>,
 }
 
-type Backend<'a> = dyn FnMut(&Declarations, &[Unit]) -> Result<(), Vec<Error>> + 'a;
+type Backend<'a, T> = dyn FnMut(&Rc<Declarations>, Vec<Unit>) -> Result<T, Vec<Error>> + 'a;
 
 impl LibraryBuilder {
     pub fn parse(&mut self, file: String, text: &str) -> Result<(), Message> {
@@ -80,7 +82,7 @@ impl LibraryBuilder {
         let declarations = Declarations::of(units).map_err(|Error { unit, at, message, .. }| {
             message!("java-library-error", file = names.get(unit).map_or("", String::as_str), line = at.line, message)
         })?;
-        Ok(Library { names, declarations })
+        Ok(Library { names, declarations: Rc::new(declarations) })
     }
 }
 
@@ -106,6 +108,11 @@ impl Library {
         }
         dependencies::keep_classes(&mut outlines, self);
         Ok(Listings { library: self, sources, outlines })
+    }
+
+    /// Generates the rest. `None` if the program has neither a `main` nor statements of its own.
+    pub fn finish(&self, generation: Generation) -> Result<Option<Bytecode>, Vec<CompileError>> {
+        generation.finish().map_err(|errors| self.report(errors, &[]))
     }
 
     fn report(&self, mut errors: Vec<Error>, listings: &[Listing<'_>]) -> Vec<CompileError> {
@@ -149,40 +156,36 @@ impl Listings<'_> {
     pub fn check(&self, contexts: &[Context]) -> (Usage, Vec<CompileError>) {
         let mut usage = Usage::default();
         let result =
-            self.translate(contexts, &mut |library, units| compiler::check(library, units, self.sources, &mut usage));
+            self.translate(contexts, &mut |library, units| compiler::check(library, &units, self.sources, &mut usage));
         (usage, result.err().unwrap_or_default())
     }
 
-    /// `None` if it has neither a `main` nor statements of its own.
-    pub fn compile(&self, contexts: &[Context]) -> Result<Option<Bytecode>, Vec<CompileError>> {
-        let mut code = None;
-        self.translate(contexts, &mut |library, units| {
-            compiler::compile(library, units, self.sources).map(|found| code = found)
-        })?;
-        Ok(code)
+    pub fn generate(&self, contexts: &[Context]) -> Result<Generation, Vec<CompileError>> {
+        Ok(self.translate(contexts, &mut |library, units| Generation::new(library, units, self.sources))?.1)
     }
 
     /// Each source as a file that javac accepts, if it compiles.
     pub fn whole_files(&self, contexts: &[Context]) -> Result<Vec<Source>, Vec<CompileError>> {
-        let files = self.translate(contexts, &mut |_, _| Ok(()))?;
+        let (files, ()) = self.translate(contexts, &mut |_, _| Ok(()))?;
         Ok(files.into_iter().flat_map(|file| split_public_classes(file.name, &syntax::for_javac(&file.text))).collect())
     }
 
-    /// Completes the sources to files, and returns those. `compile` gets their trees.
-    pub(super) fn translate(
+    /// Completes the sources to files, and returns those with what `compile` makes of their trees.
+    pub(super) fn translate<T>(
         &self,
         contexts: &[Context],
-        compile: &mut Backend<'_>,
-    ) -> Result<Vec<Source>, Vec<CompileError>> {
+        compile: &mut Backend<'_, T>,
+    ) -> Result<(Vec<Source>, T), Vec<CompileError>> {
         let Listings { library, sources, outlines } = self;
         let listing = |(source, outline)| Listing { source, outline, outlines, library };
         let listings: Vec<Listing<'_>> = sources.iter().zip(outlines).map(listing).collect();
         let completed: Vec<Completed> =
             listings.iter().zip(contexts).map(|(one, context)| one.complete(context)).collect();
-        all(library.names.len(), completed.iter().map(|one| syntax::parse(&one.file.text, &one.origins)))
-            .and_then(|units| compile(&library.declarations, &units))
-            .map_err(|errors| library.report(errors, &listings))?;
-        Ok(completed.into_iter().map(|one| one.file).collect())
+        let compiled =
+            all(library.names.len(), completed.iter().map(|one| syntax::parse(&one.file.text, &one.origins)))
+                .and_then(|units| compile(&library.declarations, units))
+                .map_err(|errors| library.report(errors, &listings))?;
+        Ok((completed.into_iter().map(|one| one.file).collect(), compiled))
     }
 }
 
@@ -238,7 +241,8 @@ mod tests {
     /// A program compiles only the methods that it reaches, so none would notice a missing import in another.
     #[test]
     fn the_whole_library_compiles() {
-        assert_eq!(library().read(&[]).unwrap().compile(&[]), Ok(None));
+        let library = library();
+        assert_eq!(library.finish(library.read(&[]).unwrap().generate(&[]).unwrap()), Ok(None));
     }
 
     /// The order of the directories decides which one an error suggests, and a fragment imports.
@@ -253,7 +257,8 @@ mod tests {
 
     fn compile(library: &Library, statements: &str) -> Bytecode {
         let context = Context { is_fragment: true, ..Context::default() };
-        library.read(&[Source::new("Main.java".into(), statements, "")]).unwrap().compile(&[context]).unwrap().unwrap()
+        let sources = [Source::new("Main.java".into(), statements, "")];
+        library.finish(library.read(&sources).unwrap().generate(&[context]).unwrap()).unwrap().unwrap()
     }
 
     #[test]

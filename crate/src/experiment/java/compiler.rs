@@ -12,7 +12,7 @@ use super::demos::{Demo, demos};
 use super::library::with_library;
 use super::settings::{ListedSetting, listed_settings};
 use crate::experiment::ClientKind;
-use crate::java::{Bytecode, CompileError, Completion, Library, Source, offer_repair};
+use crate::java::{Bytecode, CompileError, Completion, Generation, Library, Source, offer_repair};
 use crate::message::{Message, message};
 #[cfg(not(target_arch = "wasm32"))]
 use crate::ordered::BTreeMap;
@@ -49,7 +49,7 @@ pub(crate) struct Compilation {
     pub demos: Vec<Demo>,
     pub(super) customs: Customs,
     input: Arc<Input>,
-    code: OnceLock<Result<Arc<Bytecode>, Vec<CompileError>>>,
+    pub(super) code: OnceLock<Result<Arc<Bytecode>, Vec<CompileError>>>,
 }
 
 #[derive(Debug)]
@@ -96,11 +96,24 @@ impl Compilation {
     }
 
     pub fn code(&self) -> Result<Arc<Bytecode>, Vec<CompileError>> {
-        let generate = |library: &Library| library.read(&self.input.files)?.compile(&self.customs.contexts);
-        self.code
-            .get_or_init(|| with_library(generate).map_err(CompileError::at_start)??.map(Arc::new).ok_or_else(no_main))
-            .clone()
+        self.code.get_or_init(|| finish(self.generate()?)).clone()
     }
+
+    pub(super) fn generate(&self) -> Result<Generation, Vec<CompileError>> {
+        let generate = |library: &Library| library.read(&self.input.files)?.generate(&self.customs.contexts);
+        with_library(generate).map_err(CompileError::at_start)?
+    }
+
+    /// For a program that is about to run. A page then generates its code in slices.
+    pub fn schedule(self: &Arc<Self>) {
+        #[cfg(target_arch = "wasm32")]
+        super::scheduled::add(self);
+    }
+}
+
+pub(super) fn finish(generation: Generation) -> Result<Arc<Bytecode>, Vec<CompileError>> {
+    let code = with_library(|library| library.finish(generation)).map_err(CompileError::at_start)??;
+    code.map(Arc::new).ok_or_else(no_main)
 }
 
 fn no_main() -> Vec<CompileError> {

@@ -15,12 +15,14 @@ mod data_flow;
 mod emitter;
 #[cfg(test)]
 mod fixture;
+mod generation;
 mod resolver;
 mod symbols;
 mod translate;
 mod typing;
 mod usage;
 
+pub(crate) use self::generation::Generation;
 pub(crate) use self::usage::{DeclaredClass, Reference, ReferenceKind, Role, Unresolved, Usage};
 
 use self::data_flow::DataFlow;
@@ -29,7 +31,6 @@ use self::symbols::{ClassId, Symbols};
 use self::translate::{Findings, Translator};
 use self::typing::{CLASS_STEPS, Inference, Variables};
 use super::Source;
-use super::bytecode::Bytecode;
 use super::completion::Completion;
 use super::syntax::tree::{ClassDeclaration, Name, Position, Unit};
 use crate::message::{Message, message};
@@ -56,7 +57,7 @@ impl Declarations {
     }
 }
 
-/// Finds a program's errors. It is much faster than [`compile`], because it compiles no function of the library.
+/// Finds a program's errors. It is much faster than a [`Generation`], because it compiles no function of the library.
 pub(super) fn check(
     library: &Declarations,
     units: &[Unit],
@@ -65,7 +66,7 @@ pub(super) fn check(
 ) -> Result<(), Vec<Error>> {
     let mut compiler = Compiler::new(library, units, files)?;
     compiler.findings.flow = DataFlow::recording();
-    compiler.compile_reachable(Scope::Program);
+    while compiler.compile_next(Scope::Program) {}
     let (symbols, mut references) = (&compiler.symbols, std::mem::take(&mut compiler.findings.references));
     // A lambda is compiled once for each overload that might take it.
     references.shared_sort_by_key(|reference| (reference.source, reference.at));
@@ -80,20 +81,6 @@ pub(super) fn check(
     compiler.report()
 }
 
-/// `units` are those of `files`. The first file's `main` starts the program, if it has one.
-pub(super) fn compile(
-    library: &Declarations,
-    units: &[Unit],
-    files: &[Source],
-) -> Result<Option<Bytecode>, Vec<Error>> {
-    let mut compiler = Compiler::new(library, units, files)?;
-    let arguments = files.first().map_or(&[][..], |file| &file.arguments);
-    let (known, start) = translate::entry_points(&mut compiler.translator(), arguments).map_err(|error| vec![error])?;
-    compiler.compile_reachable(Scope::WithLibrary);
-    compiler.report()?;
-    Ok(start.map(|start| compiler.emitter.finish(&compiler.symbols, known, start)))
-}
-
 /// What can stand where the code calls [`super::completion::CURSOR`].
 pub(super) fn complete(
     library: &Declarations,
@@ -102,7 +89,7 @@ pub(super) fn complete(
 ) -> Result<Vec<Completion>, Vec<Error>> {
     let mut compiler = Compiler::new(library, units, files)?;
     compiler.findings.completions = Some(Vec::new());
-    compiler.compile_reachable(Scope::Program);
+    while compiler.compile_next(Scope::Program) {}
     Ok(compiler.findings.completions.unwrap_or_default())
 }
 
@@ -172,31 +159,31 @@ impl<'a> Compiler<'a> {
         if errors.is_empty() { Ok(()) } else { Err(errors) }
     }
 
-    fn compile_reachable(&mut self, scope: Scope) {
-        while self.findings.completions.as_ref().is_none_or(Vec::is_empty) {
-            while let Some(class) = self.findings.unchecked.pop() {
-                self.findings.errors.extend(typing::check_class(&self.symbols, class));
-                translate::include_class(&mut self.translator(), class);
-            }
-            let Some((body, number)) = self.emitter.next_pending(&self.symbols) else { break };
-            if scope == Scope::Program && self.symbols.is_library_class(body.class(&self.symbols)) {
-                continue;
-            }
-            match translate::function(&mut self.translator(), body) {
-                Ok(function) => self.emitter.define(number, function),
-                // Finding a suggestion takes long.
-                Err(error) if !self.inference.spend(CLASS_STEPS) => self.findings.errors.push(error),
-                Err(Error { unit, at, .. }) => {
-                    let (unit, at) = if self.symbols.is_library(unit) {
-                        (self.symbols.main_unit(), Position { line: 1, column: 1 })
-                    } else {
-                        (unit, at)
-                    };
-                    self.findings.errors.push(Error::new(unit, at, message!("java-too-complex")));
-                    break;
-                }
+    /// Compiles one reachable function. Returns whether to go on.
+    fn compile_next(&mut self, scope: Scope) -> bool {
+        while let Some(class) = self.findings.unchecked.pop() {
+            self.findings.errors.extend(typing::check_class(&self.symbols, class));
+            translate::include_class(&mut self.translator(), class);
+        }
+        let Some((body, number)) = self.emitter.next_pending(&self.symbols) else { return false };
+        if scope == Scope::Program && self.symbols.is_library_class(body.class(&self.symbols)) {
+            return true;
+        }
+        match translate::function(&mut self.translator(), body) {
+            Ok(function) => self.emitter.define(number, function),
+            // Finding a suggestion takes long.
+            Err(error) if !self.inference.spend(CLASS_STEPS) => self.findings.errors.push(error),
+            Err(Error { unit, at, .. }) => {
+                let (unit, at) = if self.symbols.is_library(unit) {
+                    (self.symbols.main_unit(), Position { line: 1, column: 1 })
+                } else {
+                    (unit, at)
+                };
+                self.findings.errors.push(Error::new(unit, at, message!("java-too-complex")));
+                return false;
             }
         }
+        self.findings.completions.as_ref().is_none_or(Vec::is_empty)
     }
 }
 

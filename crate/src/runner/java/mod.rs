@@ -24,9 +24,9 @@ use super::context::Context;
 use super::program::{Ending, Inspection, Lifecycle, Outline, Position, Program};
 use super::recorder::ProgramNote;
 use crate::experiment::exercise::FAILURES_MAX;
-use crate::experiment::java::executable;
+use crate::experiment::java::{Compilation, executable};
 use crate::experiment::{Experiment, JavaFault};
-use crate::java::{Bytecode, Clock, Exit, Host, Location, Machine, Stream};
+use crate::java::{Clock, CompileError, Exit, Host, Location, Machine, Stream};
 use crate::message::{Message, message};
 use crate::node::{CallId, Duration, ExtendedReply, Instant, Reply, Rng, earliest};
 use crate::ordered::BTreeMap;
@@ -57,7 +57,7 @@ pub(crate) struct JavaSetup {
 pub(super) struct Java {
     setup: JavaSetup,
     source: Arc<JavaProgram>,
-    code: Result<Arc<Bytecode>, Message>,
+    compiled: Result<Arc<Compilation>, Vec<CompileError>>,
     calls_handle: bool,
     /// The reader has added it. It is no part of the experiment's result.
     is_added: bool,
@@ -99,13 +99,12 @@ impl Java {
         setup: JavaSetup,
         is_added: bool,
     ) -> Java {
-        let compiled = executable(&source.files, config, &source.fixed);
+        let compiled = executable(&source.files, config, &source.fixed).inspect(Compilation::schedule);
         let calls_handle = compiled.as_ref().is_ok_and(|compiled| compiled.calls_handle);
-        let code = compiled.and_then(|compiled| compiled.code());
         Java {
             setup,
             source: Arc::new(source.clone()),
-            code: code.map_err(|errors| Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n")),
+            compiled,
             calls_handle,
             is_added,
             has_jitter: false,
@@ -146,16 +145,19 @@ impl Java {
         }
         self.earlier_output.drain(..self.earlier_output.len().saturating_sub(EARLIER_RUNS_MAX));
         (self.output, self.activity) = Default::default();
-        match &self.code {
+        match self.compiled.clone().and_then(|compiled| compiled.code()) {
             _ if cx.now < begun + self.source.start_at => self.state = State::StartsAt(begun + self.source.start_at),
-            Err(why) => self.end(Ending::Stopped { why: why.clone(), at: None }, cx),
+            Err(errors) => {
+                let why = Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n");
+                self.end(Ending::Stopped { why, at: None }, cx);
+            }
             Ok(code) => {
                 cx.revive();
                 Operation::Started.note(None, cx);
                 let mut seeds = Rng::new(self.setup.seed).fork(&format!("java {} {}", cx.client().name, cx.now.0));
                 let measured = (!self.is_added && !self.setup.is_command).then(Default::default);
                 self.state = State::Running(Box::new(Jvm {
-                    machine: Machine::new(Arc::clone(code), seeds.next_u64(), self.setup.stops_at_lines),
+                    machine: Machine::new(code, seeds.next_u64(), self.setup.stops_at_lines),
                     host: HostState { measured, ..HostState::default() },
                     deadline: self.source.stop_at.map(|stop_at| begun + stop_at).filter(|at| *at >= cx.now),
                     is_interrupted: false,

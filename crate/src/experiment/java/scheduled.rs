@@ -1,0 +1,35 @@
+//! The programs that are about to run and have no code yet. Generating it at their start would block a page.
+
+use std::cell::RefCell;
+use std::sync::{Arc, Weak};
+
+use super::compiler::{Compilation, finish};
+use crate::java::Generation;
+
+thread_local! {
+    static SCHEDULED: RefCell<Vec<(Weak<Compilation>, Option<Generation>)>> = const { RefCell::new(Vec::new()) };
+}
+
+fn without_code(program: &Weak<Compilation>) -> Option<Arc<Compilation>> {
+    program.upgrade().filter(|program| program.code.get().is_none())
+}
+
+pub(super) fn add(program: &Arc<Compilation>) {
+    SCHEDULED.with_borrow_mut(|scheduled| {
+        scheduled.insert(0, (Arc::downgrade(program), None));
+        scheduled.retain(|(program, _)| without_code(program).is_some());
+    });
+}
+
+/// Does a short step. False if nothing is scheduled.
+pub(crate) fn generate_scheduled() -> bool {
+    let Some((scheduled, begun)) = SCHEDULED.with_borrow_mut(Vec::pop) else { return false };
+    let Some(program) = without_code(&scheduled) else { return true };
+    let mut generation = begun.map_or_else(|| program.generate(), Ok);
+    if generation.as_mut().is_ok_and(Generation::advance) {
+        SCHEDULED.with_borrow_mut(|all| all.push((scheduled, generation.ok())));
+    } else {
+        program.code.get_or_init(|| finish(generation?));
+    }
+    true
+}
