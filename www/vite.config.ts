@@ -6,6 +6,7 @@ import { type Plugin, defineConfig } from "vite";
 
 import { gzipWasm } from "./scripts/gzip-wasm.js";
 import { noPreloadHelper } from "./scripts/no-preload-helper.js";
+import { playgroundChunks } from "./scripts/playground-chunks.js";
 import { preloadPlayground } from "./scripts/preload-playground.js";
 import type { Catalog } from "./src/site/catalog.js";
 import { isPlayground } from "./src/site/location.js";
@@ -101,6 +102,7 @@ export default defineConfig({
         codeSplitting: {
           groups: [
             { name: "core", tags: ["$initial"], test: (id) => !/(\/main\.ts|-page\.ts|\.css|\.html)$/.test(id) },
+            playgroundChunks(),
           ],
         },
       },

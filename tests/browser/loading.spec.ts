@@ -175,6 +175,18 @@ test("the playground's picture is in its HTML, and clicks before the engine take
   await expect(page.locator(".brokers")).toHaveCount(0);
 });
 
+test("a click before the engine says so if its button is gone by then", async ({ page }) => {
+  await openShadowRoots(page);
+  const release = await holdBack(page, /steplog_bg-/);
+  await page.goto("/?experiment=playground", { waitUntil: "commit" });
+  await button(page.locator("step-opening-picture"), "Share").evaluate((share: HTMLElement) => {
+    share.click();
+    share.ariaLabel = "Gone";
+  });
+  release();
+  await expect(page.getByRole("alert")).toContainText("A click during loading had no effect");
+});
+
 test("the playground's page requests the engine once, before its own script has arrived", async ({ page }) => {
   const requests: string[] = [];
   page.on("request", (request) => /steplog_bg-/.test(request.url()) && requests.push(request.url()));

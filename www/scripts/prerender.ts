@@ -10,7 +10,7 @@ import { type Plugin, createServer } from "vite";
 import { messageOf } from "../src/error-message.js";
 import { escape } from "../src/escape-html.js";
 import { DEFAULT_PLAYGROUND } from "../src/lab/attributes.js";
-import type { Language } from "../src/messages/language.js";
+import { type Language, languageOfTag } from "../src/messages/language.js";
 import { type StoredOpening, openingFile } from "../src/playground/still.js";
 import type { StaticLab } from "../src/site/static-lab.js";
 import { root } from "./root.mjs";
@@ -27,7 +27,6 @@ interface Place {
 }
 
 const STYLESHEET = "step-lab.css";
-const PLAYGROUND_STYLESHEET = "playground.css";
 
 /** Node cannot fetch a file. wasm-bindgen's `init` accepts the bytes in place of the URL. */
 const wasmAsBytes: Plugin = {
@@ -73,17 +72,18 @@ export async function prerender(site: string): Promise<void> {
   }
 }
 
-/** The script of preload-playground.ts shows one of the templates. */
+/** src/site/preload.ts shows the picture. */
 function addPlayground(site: string, renderer: Renderer): void {
   const [page, opening] = [join(site, "index.html"), join(site, openingFile(DEFAULT_PLAYGROUND))];
   const stored = JSON.parse(gunzipSync(readFileSync(opening)).toString()) as StoredOpening;
-  const template = (language: Language): string =>
-    `<template data-beside id="${DEFAULT_PLAYGROUND}-${language}"><link rel="stylesheet" href="${PLAYGROUND_STYLESHEET}">` +
-    `${renderer.staticPlayground(stored, language)}</template>`;
-  writeFileSync(join(site, PLAYGROUND_STYLESHEET), renderer.playgroundStylesheet);
+  const templates = Object.entries({
+    styles: escape(renderer.playgroundStylesheet),
+    en: renderer.staticPlayground(stored, "en"),
+    zh: renderer.staticPlayground(stored, "zh"),
+  }).map(([part, content]) => `<template data-beside id="${DEFAULT_PLAYGROUND}-${part}">${content}</template>`);
   writeFileSync(
     page,
-    readFileSync(page, "utf8").replace("</body>", () => `${template("en")}${template("zh")}</body>`),
+    readFileSync(page, "utf8").replace("</body>", () => `${templates.join("")}</body>`),
   );
 }
 
@@ -152,7 +152,7 @@ class Book {
       written: { experiment },
       load: async () => this.#compiled(experiment),
     };
-    const figure = (await this.#facts.figure(source, name, "en"))[ownLanguage(lang) ?? language];
+    const figure = (await this.#facts.figure(source, name, "en"))[languageOfTag(lang || language)];
     return `<span data-fact="${experiment}/${name}">${escape(figure)}</span>`;
   }
 
@@ -165,7 +165,7 @@ class Book {
       this.#labs.get(key) ??
       (await this.#renderer.staticLab(this.#compiled(experiment), this.#storyboards(experiment), attributes));
     this.#labs.set(key, rendered);
-    const { opening, narration, end } = rendered[ownLanguage(lang) ?? language];
+    const { opening, narration, end } = rendered[languageOfTag(lang || language)];
     // Closed, so that a script that searches the lab finds only the live picture.
     const shadow = (content: string): string =>
       `<template shadowrootmode="closed"><link rel="stylesheet" href="${top}/${STYLESHEET}">${content}</template>`;
@@ -176,11 +176,6 @@ class Book {
     const first = isFirst ? picture(opening) : host(`<noscript>${picture(opening)}</noscript>`);
     return `${first}<noscript>${narration}${picture(end)}${children}</noscript>`;
   }
-}
-
-function ownLanguage(tag: string | undefined): Language | undefined {
-  if (!tag) return undefined;
-  return tag.toLowerCase().startsWith("zh") ? "zh" : "en";
 }
 
 /** mdBook writes every attribute value in double quotes. These elements do not nest. */

@@ -1,5 +1,8 @@
 // The browser's local storage, which may be full, or blocked so that any access throws.
 
+/** The key of a playground's saved work on this page. */
+export const savedWorkKey = (name: string): string => `steplog:${location.pathname}:${name}`;
+
 /** Empty if there is none. */
 export function readStored(key: string): string {
   try {

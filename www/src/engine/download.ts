@@ -10,18 +10,19 @@ class Download extends EventTarget {
   /** Each change dispatches `progress`. */
   percent = 0;
 
-  /** Reads a copy of the body. The code that reads the original reports a failure. */
-  async follow(response: Response): Promise<void> {
-    const reader = response.clone().body?.getReader();
-    for (let bytes = 0; ;) {
-      const part = await reader?.read().catch(() => undefined);
-      if (!part?.value) return;
-      bytes += part.value.length;
-      const percent = Math.min(100, PERCENT_STEP * Math.floor((100 * bytes) / ENGINE_BYTES / PERCENT_STEP));
-      if (percent === this.percent) continue;
-      this.percent = percent;
-      this.dispatchEvent(new Event("progress"));
-    }
+  /** Counts the bytes of the decompressed module that pass through it. */
+  meter(): TransformStream<Uint8Array, Uint8Array> {
+    let bytes = 0;
+    return new TransformStream({
+      transform: (part, output) => {
+        output.enqueue(part);
+        bytes += part.length;
+        const percent = Math.min(100, PERCENT_STEP * Math.floor((100 * bytes) / ENGINE_BYTES / PERCENT_STEP));
+        if (percent === this.percent) return;
+        this.percent = percent;
+        this.dispatchEvent(new Event("progress"));
+      },
+    });
   }
 }
 

@@ -17,14 +17,14 @@ export type * from "../../pkg/steplog.js";
 async function loadWasm<Bindings extends { default: InitWasm }>(
   importing: Promise<Bindings>,
   file: string,
-  started?: (response: Response) => void,
+  meter?: TransformStream,
 ): Promise<Bindings> {
   if (import.meta.env.DEV || import.meta.env.SSR) {
     await (await importing).default({ module_or_path: file });
     return importing;
   }
   const [bindings, url, response] = await Promise.all([importing, locate(file), fetchSiteFile(file)]);
-  await initWasm(bindings.default, url, response, started);
+  await initWasm(bindings.default, url, response, meter);
   return bindings;
 }
 
@@ -33,7 +33,7 @@ export let captions: typeof import("../captions.js") | undefined;
 
 export const loadEngine = once(async () => {
   const [engine, captionsModule] = await Promise.all([
-    loadWasm(loadChunk(import("../../pkg/steplog.js")), engineFile, (response) => void engineDownload.follow(response)),
+    loadWasm(loadChunk(import("../../pkg/steplog.js")), engineFile, engineDownload.meter()),
     loadChunk(import("../captions.js")),
     loadShares(),
   ]);

@@ -3,9 +3,11 @@
 import { LocalizedError, messageOf } from "../error-message.js";
 import { loadMessages } from "../messages/load.js";
 import { isGzip } from "./gzip.js";
+import { nextTask } from "./scheduler.js";
 
 const HTML_START = /^\s*<(!doctype|!--|\?xml|html|head|body|meta|title|script)/i;
 const SNIFFED_BYTES = 1024;
+const TASK_BYTES = 2 ** 19;
 
 /** Rejects unless the server sends the file. Many hosts respond to an unknown path with a page and status 200. */
 export async function fetchFile(url: URL): Promise<Response> {
@@ -30,26 +32,33 @@ async function firstBytes(response: Response): Promise<Uint8Array | undefined> {
 const isHtml = async (response: Response): Promise<boolean> =>
   HTML_START.test(new TextDecoder().decode(await firstBytes(response)));
 
+/** A cached file arrives at once, and the browser would decompress it in one task. */
+function inTasks(): TransformStream<Uint8Array<ArrayBuffer>, Uint8Array<ArrayBuffer>> {
+  return new TransformStream({
+    async transform(part, output) {
+      for (let start = 0; start < part.length; start += TASK_BYTES) {
+        if (start > 0) await nextTask();
+        output.enqueue(part.subarray(start, start + TASK_BYTES));
+      }
+    },
+  });
+}
+
 /** The body of a file that is stored gzipped. A host may have decompressed it on the way. */
 export async function decompressed(response: Response): Promise<ReadableStream | null | undefined> {
   return isGzip(await firstBytes(response))
-    ? response.body?.pipeThrough(new DecompressionStream("gzip"))
+    ? response.body?.pipeThrough(inTasks()).pipeThrough(new DecompressionStream("gzip"))
     : response.body;
 }
 
 /** The default export of a module that wasm-bindgen has written. */
 export type InitWasm = (options: { module_or_path: Response | string }) => Promise<unknown>;
 
-/** `started` gets the decompressed module before it is read. */
-export async function initWasm(
-  init: InitWasm,
-  url: URL,
-  response?: Response,
-  started?: (module: Response) => void,
-): Promise<void> {
+/** The decompressed module passes through `meter`. */
+export async function initWasm(init: InitWasm, url: URL, response?: Response, meter?: TransformStream): Promise<void> {
   const headers = { "Content-Type": "application/wasm" };
-  const module = new Response(await decompressed(response ?? (await fetchFile(url))), { headers });
-  started?.(module);
+  const body = await decompressed(response ?? (await fetchFile(url)));
+  const module = new Response(meter ? body?.pipeThrough(meter) : body, { headers });
   await init({ module_or_path: module }).catch((error: unknown) => {
     throw new LocalizedError((language) => loadMessages[language].wasm(url.href, messageOf(error)), { cause: error });
   });

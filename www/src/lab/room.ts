@@ -31,8 +31,9 @@ export class Room implements ReactiveController {
   readonly #lessonFit = new Memo<{ tight: Side[] }>();
   #observer: ResizeObserver | undefined;
   #measured: unknown;
-  /** The layout whose samples were measured in this task. */
+  /** The layout whose samples were measured in this task. Empty if none may be. */
   #pausedAt: string | undefined;
+  #isFirstRender = true;
 
   constructor(host: ReactiveElement) {
     this.#host = host;
@@ -94,7 +95,7 @@ export class Room implements ReactiveController {
     const height = Math.round(heightOf(cluster) + (hasCaption ? rows - rowsMax : 0)) - PADDING;
     const fit = this.#lessonFit.of([...samples.inputs, cluster.offsetWidth, height], () => ({ tight: [] }));
     const isSettled = fit === this.#measured && brokers.clientWidth >= this.space.width;
-    if (isSettled && this.#parts.reserve(cluster, samples)) this.#pause(cluster, samples.layout);
+    if (isSettled) this.#reserve(cluster, brokers, samples);
     const [estimate = 0, drawing = 0, legend = 0] = [".space", ".drawing", ".legend"].map((part) =>
       heightOf(cluster.querySelector(part)),
     );
@@ -112,6 +113,13 @@ export class Room implements ReactiveController {
     if (tight.length > fit.tight.length) [fit.tight, this.#measured] = [tight, undefined];
     this.#fit(fit, cluster, brokers, height - legend, fit.tight);
     if (!isSettled) this.#host.requestUpdate();
+  }
+
+  /** The first render is a long task already. It reserves the cards' heights only if they move the logs. */
+  #reserve(cluster: Element, brokers: Element, samples: Samples): void {
+    if (this.#isFirstRender && !isStacked(brokers)) this.#pause(cluster, "");
+    else if (this.#parts.reserve(cluster, samples)) this.#pause(cluster, samples.layout);
+    this.#isFirstRender = false;
   }
 
   /** Measuring a lesson takes tens of milliseconds, so another layout waits for the next task. */

@@ -1,6 +1,6 @@
 // Keeps a playground's scenario in the browser, as a share link, so that it survives a reload.
 
-import { readStored, store } from "../storage.js";
+import { readStored, savedWorkKey, store } from "../storage.js";
 import { parseLink, type Link } from "./link.js";
 import { SavedTexts } from "./saved-texts.js";
 
@@ -17,7 +17,7 @@ export class SavedWork {
 
   /** Without a name nothing is kept. That is for a hidden playground, where the reader could not see earlier work. */
   constructor(name?: string, origin?: Link) {
-    this.#key = name && `steplog:${location.pathname}:${name}${origin ? ":link" : ""}`;
+    this.#key = name && savedWorkKey(name) + (origin ? ":link" : "");
     this.#origin = origin?.text ?? "";
     // Up to release 0.3.0, all links shared their texts, and the file had a key of its own.
     const draft = this.#read(":draft");

@@ -2,10 +2,13 @@
 
 export type Language = "en" | "zh";
 
-/** The nearest `lang` attribute, also outside a shadow root. Any form of Chinese is `zh`; everything else is `en`. */
+/** Any form of Chinese is `zh`; everything else is `en`. */
+export const languageOfTag = (tag: string): Language => (tag.toLowerCase().startsWith("zh") ? "zh" : "en");
+
+/** By the nearest `lang` attribute, also outside a shadow root. */
 export function languageOf(element: Element): Language {
   const tag = element.closest("[lang]")?.getAttribute("lang");
   const root = element.getRootNode();
   if (!tag && root instanceof ShadowRoot) return languageOf(root.host);
-  return tag?.toLowerCase().startsWith("zh") ? "zh" : "en";
+  return languageOfTag(tag ?? "");
 }

@@ -20,6 +20,7 @@ const en = {
   undone: (scope: string): string => `Removed ${scope}. History keeps them in a branch.`,
   restore: "Restore them",
   damagedFile: "The experiment file in this link is damaged. Copy the whole link again.",
+  clickNotRepeated: "A click during loading had no effect, because the picture has changed. Click again.",
   notSaved: "This browser cannot save your work. Use Share to keep it.",
   toolbar: {
     broker: "Broker",
@@ -229,6 +230,7 @@ const zh: PlaygroundMessages = {
   undone: (scope) => `已撤销${scope}，它们保留在“历史”的分支中。`,
   restore: "恢复这些操作",
   damagedFile: "链接中的实验文件已损坏，请重新复制完整的链接。",
+  clickNotRepeated: "画面已经变化，加载期间的点击没有生效，请再点一次。",
   notSaved: "当前浏览器无法保存进度，请用“分享”留存。",
   toolbar: {
     broker: "Broker",

@@ -5,11 +5,10 @@ import type { LitElement } from "lit";
 import { nextTask } from "../engine/scheduler.js";
 
 declare global {
-  /** The picture in index.html, while it shows, and its clicked buttons. scripts/preload-playground.ts sets it. */
+  /** The picture in index.html, while it shows, and its clicked buttons. site/preload.ts sets it. */
   var steplogOpening: { picture: Element; clicked: Element[] } | undefined;
 }
 
-/** Its source is copied into the preload script, so it uses nothing else of this file. */
 export function collectClicks(picture: ParentNode, clicked: Element[]): void {
   // What is typed or chosen there would be lost.
   for (const field of picture.querySelectorAll<HTMLElement>("input, select")) field.inert = true;
@@ -36,12 +35,18 @@ export function removeStaticOpening(): Element[] {
 
 const labelOf = (button: Element): string => (button.ariaLabel ?? button.textContent).replace(/\s/g, "");
 
-/** Buttons with one label, such as a record in each replica, are told apart by their order. */
-export async function repeatClicks(clicked: Element[], live: LitElement): Promise<void> {
+/**
+ * Buttons with one label, such as a record in each replica, are told apart by their order. Resolves to false at the
+ * first that is gone, since later clicks may depend on it.
+ */
+export async function repeatClicks(clicked: Element[], live: LitElement): Promise<boolean> {
   for (const button of clicked) {
     await nextTask();
     const alike = (root: ParentNode | null): HTMLElement[] =>
       [...(root?.querySelectorAll("button") ?? [])].filter((other) => labelOf(other) === labelOf(button));
-    alike(live.renderRoot)[alike(button.closest(".lab")).findIndex((other) => other === button)]?.click();
+    const same = alike(live.renderRoot)[alike(button.closest(".lab")).findIndex((other) => other === button)];
+    if (!same) return false;
+    same.click();
   }
+  return true;
 }

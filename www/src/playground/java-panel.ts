@@ -8,6 +8,7 @@ import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../custom-element.js";
 import type { CompileError, Failure, JavaCheck, Source } from "../engine/index.js";
+import { nextTask } from "../engine/scheduler.js";
 import { checkJava, completeJava, jvmFiles } from "../engine/vocabulary.js";
 import { messageOf } from "../error-message.js";
 import type { SavedWork } from "../lab/saved-work.js";
@@ -158,6 +159,11 @@ export class StepJavaPanel extends LitElement {
   override disconnectedCallback(): void {
     super.disconnectedCallback();
     this.#editor?.destroy();
+  }
+
+  /** Creating the editor would make the task of the playground's render too long. */
+  protected override scheduleUpdate(): void | Promise<unknown> {
+    return this.hasUpdated ? super.scheduleUpdate() : nextTask().then(() => super.scheduleUpdate());
   }
 
   protected override updated(): void {

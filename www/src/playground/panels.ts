@@ -37,6 +37,19 @@ export function needsConsole({ commands }: LessonInfo, { clients }: Controls, jo
   return commands.length > 0 || clients.length === 0 || journal.some(({ action }) => action.kind.startsWith("console"));
 }
 
+export function consoleOf(run: LiveRun, language: Language, isHidden: boolean): TemplateResult {
+  return html`<step-console
+    ?hidden=${isHidden}
+    .session=${run.session}
+    .position=${run.state.position}
+    .readOnly=${!run.canAct}
+    .actions=${run.actionCount}
+    .suggested=${run.state.lesson.commands}
+    .topic=${run.controls.topics[0]?.name ?? ""}
+    .language=${language}
+  ></step-console>`;
+}
+
 interface PaneState {
   panel: Panel;
   size: PanelSize;
@@ -65,16 +78,7 @@ export function panelPane(
         ${size.buttons(language)}
       </div>
       <div class="view" id="view" role="tabpanel" aria-label=${text.tabs[panel]}>
-        <step-console
-          ?hidden=${panel !== "console"}
-          .session=${run.session}
-          .position=${run.state.position}
-          .readOnly=${!run.canAct}
-          .actions=${run.actionCount}
-          .suggested=${run.state.lesson.commands}
-          .topic=${run.controls.topics[0]?.name ?? ""}
-          .language=${language}
-        ></step-console>
+        ${consoleOf(run, language, panel !== "console")}
         ${own[panel]?.() ?? (size.mode === "folded" ? nothing : guard(inputs, () => panelBody({ panel, fold, scope }, run, language)))}
       </div>
     </div>`;

@@ -6,6 +6,7 @@ import { property, state } from "lit/decorators.js";
 import { caption } from "../captions.js";
 import { customElement } from "../custom-element.js";
 import { loadCodecs, type Scene, type Verdict } from "../engine/index.js";
+import { engineDownload } from "../engine/download.js";
 import { nextTask } from "../engine/scheduler.js";
 import { messageOf } from "../error-message.js";
 import type { Subject } from "../export/subject.js";
@@ -33,7 +34,7 @@ import { JavaPrograms } from "./java-programs.js";
 import { LiveRun } from "./live-run.js";
 import { openingNotice } from "./opening-notice.js";
 import { loadStoredOpening } from "./opening-picture.js";
-import { PANEL_MODULES, needsConsole, type Panels } from "./panels.js";
+import { PANEL_MODULES, consoleOf, needsConsole, type Panels } from "./panels.js";
 import { scenarioMenu } from "./scenario-menus.js";
 import { compressFile, decompressFile, downloadExperiment, openScenario } from "./scenario.js";
 import type { Base, Opening, Scenario } from "./scenario.js";
@@ -157,8 +158,9 @@ export class StepPlayground extends Viewer<LiveRun> {
   }
 
   async #showOpeningPicture(opening: Opening): Promise<void> {
-    // Only a hidden playground runs its programs first.
-    const stored = opening.runsProgramsFirst ? undefined : await loadStoredOpening(opening);
+    const stored = this.isHidden ? undefined : await loadStoredOpening(opening);
+    // The page's own picture can stay for the short rest of the start.
+    if (stored && globalThis.steplogOpening?.picture.isConnected && engineDownload.percent === 100) return;
     if (this.opening === opening) this.storedOpening = stored;
     this.#earlyClicks.push(...removeStaticOpening());
   }
@@ -183,9 +185,11 @@ export class StepPlayground extends Viewer<LiveRun> {
       });
       if (!signal.aborted) await goToStart(run, opening, base !== undefined);
       if (signal.aborted) return cancel();
-      // A check of Java is no action, and may need a codec. The first render gets a task of its own.
+      // A check of Java is no action, and may need a codec.
       const showsJava = this.#programToShow(run, base !== undefined) !== undefined;
       await Promise.all([showsJava && loadCodecs(), nextTask(), showsJava && PANEL_MODULES.java?.()]);
+      if (!signal.aborted && !this.open && !this.isHidden) this.renderTrial(run);
+      await nextTask();
       if (signal.aborted) return cancel();
       // The banner links to the next challenge, and works without that link.
       if (run.state.lesson.name.startsWith(CHALLENGE_PREFIX)) this.catalog = await loadCatalog().catch(() => undefined);
@@ -244,7 +248,9 @@ export class StepPlayground extends Viewer<LiveRun> {
       this.#acted();
     }
     if (isFirst) this.#emit("step-ready", this.#status(run));
-    void repeatClicks([...removeStaticOpening(), ...this.#earlyClicks.splice(0)], this);
+    void repeatClicks([...removeStaticOpening(), ...this.#earlyClicks.splice(0)], this).then((isComplete) => {
+      if (!isComplete) this.notice = playgroundMessages[this.language].clickNotRepeated;
+    });
   }
 
   #acted(): void {
@@ -398,7 +404,7 @@ export class StepPlayground extends Viewer<LiveRun> {
         <button @click=${() => void this.#load()}>${lab.retry}</button>
         <button @click=${() => void this.startOver()}>${text.startOver}</button>
       </div>`;
-    if (this.open) return this.renderRun(this.open.run);
+    if (this.open) return this.isHidden ? consoleOf(this.open.run, language, true) : this.renderRun(this.open.run);
     const stored = this.storedOpening;
     return this.renderWaiting(
       text.loading,

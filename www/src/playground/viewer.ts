@@ -1,7 +1,7 @@
 // What the playground and the live view share: a run's picture, panel, popover and commands.
 // A subclass opens the run, and adds its own controls.
 
-import { LitElement, html, nothing, type CSSResultGroup, type PropertyValues, type TemplateResult } from "lit";
+import { LitElement, html, nothing, render, type CSSResultGroup, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
 import { clientLabels } from "../client-labels.js";
@@ -80,7 +80,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   readonly #motion = new Motion();
   readonly #rate = new RecordRate();
   #continuous = false;
-  /** It stays in view until the reader's next input. */
+  /** It stays in view until the reader's next input, since the cards above it grow when it joins its group. */
   #addedCard: string | number | undefined;
   /** In the last render. */
   #shown: ShownPart | undefined;
@@ -115,6 +115,12 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     return this.renderRoot.querySelector("step-console");
   }
 
+  /** It or its lab. It then only runs a page's code blocks, which draw their own picture. */
+  protected get isHidden(): boolean {
+    const root = this.getRootNode();
+    return this.matches("[hidden]") || (root instanceof ShadowRoot && root.host.matches("[hidden]"));
+  }
+
   protected showPanel(panel: Panel): void {
     this.panel = panel;
     this.panelSize.setFolded(false);
@@ -122,14 +128,14 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
 
   protected showProgress(fraction: number | undefined): void {
     const bar = this.renderRoot.querySelector<HTMLProgressElement>(":is(.lab, .waiting) > progress");
-    if (bar) [bar.hidden, bar.value] = [fraction === undefined, fraction ?? 0];
+    if (bar) [bar.hidden, bar.value] = [!fraction, fraction ?? 0];
   }
 
   protected moved(continuous: boolean): void {
     const { run } = this;
     this.#continuous = continuous;
     if (run) this.#reportFailedAction(run);
-    if (this.rendersFromSession || !continuous || !run?.playing) return this.requestUpdate();
+    if (this.rendersFromSession || this.isHidden || !continuous || !run?.playing) return this.requestUpdate();
     // Reading a large scene and laying it out each take most of a frame. The drawer keeps the scene until the next one.
     this.#draw(run, this.shownPart(run));
     requestAnimationFrame(() => this.requestUpdate());
@@ -234,25 +240,16 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     await run.apply(action, playsAfterAction);
     this.dialog.close();
     if (playsAfterAction && !run.problem) run.play();
-    const added = cardsOf(run).find((card) => !before.includes(card));
-    if (added === undefined) return;
-    this.requestUpdate();
-    // One more card can change the layout, which takes a second update.
-    while (!(await this.updateComplete));
-    this.revealCard((this.#addedCard = added));
+    this.#addedCard = cardsOf(run).find((card) => !before.includes(card));
   }
 
-  /** The cards above it grow when it joins its group. Only the picture scrolls, never the page. */
-  #keepInView(name: string | number): void {
+  /** Only the picture scrolls, never the page. */
+  protected revealCard(name: string | number): void {
     const [card] = shapesIn(this.renderRoot, shape.card(name));
     const picture = card?.closest(".cluster");
-    if (!card || !picture) return;
+    if (!card || !picture || picture.scrollHeight === picture.clientHeight) return;
     const [inner, outer] = [card.getBoundingClientRect(), picture.getBoundingClientRect()];
     picture.scrollTop += Math.min(inner.top - outer.top, Math.max(0, inner.bottom - outer.bottom));
-  }
-
-  protected revealCard(card: string | number): void {
-    shapesIn(this.renderRoot, shape.card(card))[0]?.scrollIntoView({ block: "nearest" });
   }
 
   async #openDetails(run: Run, details: Details, anchor: Element | undefined): Promise<void> {
@@ -292,6 +289,28 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     </div>`;
   }
 
+  #cluster(run: Run, drawing: Drawing, clientBody?: Parts["clientBody"]): TemplateResult {
+    const { language } = this;
+    return clusterView({
+      ...drawing,
+      cells: run.state.lesson.cells,
+      details: run.state.lesson.details,
+      text: clusterMessages[language],
+      labelOf: clientLabels(run.state.lesson.clients, language),
+      live: {
+        openMenu: (card) => opensMenu({ menu: "card", card }),
+        clientControls: (client) => (run.hasCurrentControls ? clientControls(client, run.controls, language) : nothing),
+        clientBody,
+      },
+    });
+  }
+
+  /** Most of a first render is compiling the templates and the engine's functions. This trial off the page does that. */
+  protected renderTrial(run: Run): void {
+    const drawing = new Drawer({ isLive: true }).draw(run, this.#room.space, { topics: [] });
+    render(this.#cluster(run, drawing), new DocumentFragment());
+  }
+
   protected renderRun(run: Run): TemplateResult {
     const { language } = this;
     const lab = labMessages[language];
@@ -311,22 +330,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
         <div class="pane picture">
           ${parts.pictureHeading}
           <div id="picture" class="view ${run.canAct ? "" : "read-only"} ${isBusy ? "busy" : ""}">
-            ${
-              parts.picture ??
-              clusterView({
-                ...drawing,
-                cells: run.state.lesson.cells,
-                details: run.state.lesson.details,
-                text: clusterMessages[language],
-                labelOf: clientLabels(run.state.lesson.clients, language),
-                live: {
-                  openMenu: (card) => opensMenu({ menu: "card", card }),
-                  clientControls: (client) =>
-                    run.hasCurrentControls ? clientControls(client, run.controls, language) : nothing,
-                  clientBody: parts.clientBody,
-                },
-              })
-            }
+            ${parts.picture ?? this.#cluster(run, drawing, parts.clientBody)}
           </div>
           <div class="readout">
             ${scope ? nothing : counters({ counters: parts.counters ?? [], totals: scene.totals, hasRealClients: run.state.timeline.lanes.some(({ real }) => real) }, language)}
@@ -361,7 +365,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const shown = JSON.stringify(this.#shown);
     const { mode, share } = this.panelSize;
     this.#room.measure([...counts, shown, mode, share, ...topics.map((t) => t.partitions)].join(), this.drawer, shown);
-    if (this.#addedCard !== undefined) this.#keepInView(this.#addedCard);
+    if (this.#addedCard !== undefined) this.revealCard(this.#addedCard);
     this.#motion.follow(this.renderRoot, this.#continuous && run.speed <= 1 && !this.#rate.isHigh);
   }
 }

@@ -3,10 +3,9 @@
 
 import { keepLabToken } from "../lab/lab-token.js";
 import { DEFAULT_PLAYGROUND } from "../lab/attributes.js";
-import { languageOf } from "../messages/language.js";
 import { siteMessages } from "../messages/site.js";
 import { loadCatalog } from "./catalog.js";
-import { experimentUrl, isPlayground, requestedExperiment } from "./location.js";
+import { experimentUrl, isPlayground, requestedExperiment, requestedLanguage } from "./location.js";
 import { prefetchPlayground } from "./prefetch-playground.js";
 import { trackProgress } from "./progress.js";
 import "./step-index.js";
@@ -34,9 +33,8 @@ function changeUrl(change: (url: URL) => void): void {
   history.replaceState(null, "", url);
 }
 
-async function showLanguage(tag: string): Promise<void> {
-  page.lang = tag;
-  const language = (page.lang = languageOf(page));
+async function showLanguage(): Promise<void> {
+  const language = (page.lang = requestedLanguage());
   index?.setAttribute("lang", language);
   document.querySelector("h1 a")?.setAttribute("href", `?lang=${language}`);
   document.querySelector("#playground")?.setAttribute("href", experimentUrl(DEFAULT_PLAYGROUND, language));
@@ -52,7 +50,7 @@ for (const link of document.querySelectorAll<HTMLAnchorElement>("a[hreflang]"))
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
     changeUrl((url) => url.searchParams.set("lang", link.hreflang));
-    void showLanguage(link.hreflang);
+    void showLanguage();
     // The link that had the focus is now hidden.
     document.querySelector<HTMLElement>(`a[hreflang].${link.hreflang}`)?.focus();
   });
@@ -77,4 +75,4 @@ document.addEventListener("step-change", (event) => {
   pendingLink = link;
 });
 
-void showLanguage(new URLSearchParams(location.search).get("lang") ?? navigator.language);
+void showLanguage();

@@ -1,6 +1,6 @@
 // Which experiment the page's URL asks for, and the URL that asks for one.
 
-import type { Language } from "../messages/language.js";
+import { type Language, languageOfTag } from "../messages/language.js";
 
 /** The experiment of a share link, in the fragment or in the `steplog` parameter. */
 function linkedExperiment(): string | undefined {
@@ -10,6 +10,10 @@ function linkedExperiment(): string | undefined {
 
 export function requestedExperiment(): string | undefined {
   return new URLSearchParams(location.search).get("experiment") || linkedExperiment();
+}
+
+export function requestedLanguage(): Language {
+  return languageOfTag(new URLSearchParams(location.search).get("lang") ?? navigator.language);
 }
 
 export function experimentUrl(experiment: string, language: Language): string {

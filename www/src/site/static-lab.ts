@@ -22,6 +22,7 @@ import { tokens } from "../theme.js";
 import type { Space } from "../views/cluster/layout.js";
 import { loadShares } from "../views/cluster/load-shares.js";
 import { staticSequence } from "./static-sequence.js";
+import { windowWide } from "./step-index.css.js";
 
 export { Facts } from "../prose/facts.js";
 
@@ -98,7 +99,7 @@ export const stylesheet = cssOf([
   `,
 ]);
 
-export const playgroundStylesheet = cssOf([tokens, OpeningPicture.styles, widths]);
+export const playgroundStylesheet = cssOf([tokens, OpeningPicture.styles, widths, windowWide(":host")]);
 
 export function staticPlayground(stored: StoredOpening, language: Language): string {
   return bothWidths(PLAYGROUND_SPACES.map((space) => toHtml(openingTemplate(stored, space, language))));
@@ -156,6 +157,9 @@ async function openRun(
   return new Run(session, { changed: ignore, failed });
 }
 
+/** A picture is inert, and these are a fourth of its size. Under Node, a link would name a file on the builder's disk. */
+const UNUSED_ATTRIBUTES = /\s((?<=<a\s)href|title|aria-(label|hidden)|data-(shape|part|record|place|hop))="[^"]*"/g;
+
 const producersOf = ({ clients }: Scene): string => JSON.stringify(clients.filter(({ role }) => role === "producer"));
 
 function pictures(player: Player): Record<Language, string> {
@@ -172,10 +176,9 @@ function pictures(player: Player): Record<Language, string> {
     const scenes = shots?.map((shot) => player.drawing(space, shot).scene);
     const laterScenes = scenes && [...new Map(scenes.map((scene) => [producersOf(scene), scene])).values()];
     const picture = (language: Language): string =>
-      // Nothing in a picture can be clicked, and under Node a link would name a file on the builder's disk.
       toHtml(labTemplate(player, { language, space, laterScenes, staticSequence: sequence(language) })).replace(
-        /<a\s+href="[^"]*"/g,
-        "<a",
+        UNUSED_ATTRIBUTES,
+        "",
       );
     return { en: picture("en"), zh: picture("zh") };
   });

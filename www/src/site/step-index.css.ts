@@ -1,4 +1,15 @@
-import { css } from "lit";
+import { css, unsafeCSS, type CSSResult } from "lit";
+
+/** The playground uses the window's width, beyond the page's column. */
+export const windowWide = (selector: string): CSSResult => css`
+  @media screen and (min-width: 1010px) {
+    ${unsafeCSS(selector)} {
+      --width: max(100%, min(100vw - 48px, 1440px));
+      width: var(--width);
+      margin-left: calc((100% - var(--width)) / 2);
+    }
+  }
+`;
 
 export const indexStyles = css`
   :host {
@@ -63,14 +74,6 @@ export const indexStyles = css`
   }
 
   /* Not container queries: containment would confine a full-screen lab where there is no Fullscreen API. */
-  @media screen and (min-width: 1010px) {
-    /* The playground uses the window's width, beyond the page's column. */
-    .playground step-lab {
-      --width: max(100%, min(100vw - 48px, 1440px));
-      width: var(--width);
-      margin-left: calc((100% - var(--width)) / 2);
-    }
-  }
   @media (min-width: 1161px) {
     .featured.lesson {
       grid-template-columns: minmax(0, 1fr) 720px;

@@ -20,9 +20,10 @@ import { recapAfter } from "./curriculum.js";
 import type { Listing } from "./lesson-link.js";
 import { experimentUrl, isPlayground, requestedExperiment } from "./location.js";
 import type { StepCatalog } from "./step-catalog.js";
-import { indexStyles } from "./step-index.css.js";
+import { indexStyles, windowWide } from "./step-index.css.js";
 
 const FEATURED = "acks-and-failover";
+const FIRST_FRAMES_MS = 200;
 
 @customElement("step-index")
 export class StepIndex extends LitElement {
@@ -37,7 +38,7 @@ export class StepIndex extends LitElement {
   /** A lesson can continue in the playground, which needs more room. */
   @state() private mode: LabStatus["mode"] = "lesson";
 
-  static override styles = [tokens, shared, indexStyles];
+  static override styles = [tokens, shared, indexStyles, windowWide(".playground step-lab")];
 
   constructor() {
     super();
@@ -49,7 +50,7 @@ export class StepIndex extends LitElement {
     super.connectedCallback();
     this.#followUrl();
     addEventListener("hashchange", this.#followUrl);
-    Promise.all([loadCatalog(), loadChunk(import("./step-catalog.js"))]).then(
+    Promise.all([loadCatalog(), loadChunk(import("./step-catalog.js")), this.#playgroundStarted()]).then(
       ([catalog]) => (this.catalog = catalog),
       (error: unknown) => (this.failure = messageOf(error, languageOf(this))),
     );
@@ -58,6 +59,15 @@ export class StepIndex extends LitElement {
   override disconnectedCallback(): void {
     super.disconnectedCallback();
     removeEventListener("hashchange", this.#followUrl);
+  }
+
+  /** A playground fills the window, and rendering the lists below it would delay its start. */
+  async #playgroundStarted(): Promise<void> {
+    if (!isPlayground(this.opened ?? "")) return;
+    await new Promise((resolve) => {
+      for (const type of ["step-ready", "step-error"]) this.addEventListener(type, resolve, { once: true });
+    });
+    await new Promise((resolve) => setTimeout(resolve, FIRST_FRAMES_MS));
   }
 
   readonly #followUrl = (): void => {

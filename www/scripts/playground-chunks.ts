@@ -1,0 +1,43 @@
+// Puts the playground's modules into a few chunks. One for each set of importers would take 35 requests.
+import { join } from "node:path";
+import { type Rolldown, normalizePath } from "vite";
+
+const idOf = (path: string): string => normalizePath(join(import.meta.dirname, "..", path));
+
+const ENGINE = ["src/captions.ts", "pkg/steplog.js"];
+const SHARES = "src/views/cluster/shares.ts";
+
+/** What a playground imports on demand before it opens. */
+export const PLAYGROUND_MODULES = ["src/playground/playground.ts", "src/playground/console.ts", SHARES, ...ENGINE].map(
+  idOf,
+);
+
+/** What a page may load without a playground. A module goes into the chunk of the first that imports it. */
+const PARTS = {
+  blocks: ["src/prose/shell-controls.ts", "src/prose/java-controls.ts", "src/prose/page-facts.ts"],
+  shares: [SHARES],
+  frames: ["src/views/sequence/sequence-view.ts"],
+  engine: ENGINE,
+  details: ["src/lab/details.ts"],
+};
+
+function withImports(ids: string[], context: Rolldown.ChunkingContext): Set<string> {
+  const all = new Set(ids);
+  for (const id of all) {
+    const module = context.getModuleInfo(id);
+    if (!module) throw new Error(`the bundle has no ${id}`);
+    for (const imported of module.importedIds) all.add(imported);
+  }
+  return all;
+}
+
+function chunkNames(context: Rolldown.ChunkingContext): Map<string, string> {
+  const parts = Object.entries(PARTS).map(([name, paths]) => ({ name, ids: withImports(paths.map(idOf), context) }));
+  const nameOf = (id: string): string => parts.find(({ ids }) => ids.has(id))?.name ?? "playground";
+  return new Map([...withImports(PLAYGROUND_MODULES, context)].map((id) => [id, nameOf(id)]));
+}
+
+export function playgroundChunks(): Rolldown.CodeSplittingGroup {
+  let names: Map<string, string> | undefined;
+  return { name: (id, context) => (names ??= chunkNames(context)).get(id), includeDependenciesRecursively: false };
+}

@@ -1,0 +1,50 @@
+// Runs in index.html before the page's own script has arrived. It starts a playground's downloads, and shows the
+// picture that scripts/prerender.ts has put into the page.
+
+import { collectClicks } from "../playground/early-clicks.js";
+import { openingFile } from "../playground/still.js";
+import { readStored, savedWorkKey } from "../storage.js";
+import { requestedExperiment, requestedLanguage } from "./location.js";
+
+export interface Preloads {
+  playgrounds: string[];
+  engine: string;
+  chunks: string[];
+}
+
+/** Defined in scripts/preload-playground.ts. */
+declare const PRELOADS: Preloads;
+
+function showPicture(name: string): void {
+  const language = requestedLanguage();
+  const [content, styles] = [language, "styles"].map(
+    (part) => document.querySelector<HTMLTemplateElement>(`#${name}-${part}`)?.content,
+  );
+  const isLink = location.hash || new URLSearchParams(location.search).has("steplog");
+  // A link or saved work opens with another picture.
+  if (!content || !styles || isLink || readStored(savedWorkKey(name)) || customElements.get("step-playground")) return;
+  document.documentElement.lang = language;
+  const picture = Object.assign(document.createElement("div"), { id: "opening" });
+  // A host's Content-Security-Policy may forbid a <style>, and a file would take a round trip.
+  const [root, sheet] = [picture.attachShadow({ mode: "closed" }), new CSSStyleSheet()];
+  sheet.replaceSync(styles.textContent);
+  root.adoptedStyleSheets = [sheet];
+  root.append(content);
+  globalThis.steplogOpening = { picture, clicked: [] };
+  collectClicks(root, globalThis.steplogOpening.clicked);
+  document.querySelector("main")?.prepend(picture);
+}
+
+function addLink(link: Partial<HTMLLinkElement>): void {
+  document.head.append(Object.assign(document.createElement("link"), link));
+}
+
+const { playgrounds, engine, chunks } = PRELOADS;
+const name = requestedExperiment() ?? "";
+if (playgrounds.includes(name)) {
+  for (const href of [engine, openingFile(name), `experiments/${name}.bin`])
+    addLink({ rel: "preload", as: "fetch", crossOrigin: "", href });
+  for (const href of chunks) addLink({ rel: "modulepreload", href });
+  if (document.readyState !== "loading") showPicture(name);
+  else document.addEventListener("readystatechange", () => showPicture(name), { once: true });
+}
