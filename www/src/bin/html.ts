@@ -15,9 +15,8 @@ import { parse } from "./options.js";
 import { GENERATOR, writeOutput } from "./output.js";
 
 export const html: Command = {
-  usageSuffix: "--output <OUT.html>",
   notes:
-    "Without --output, CHAPTER.md is written to CHAPTER.html, unless that is a file which steplog has not written.",
+    "Only a chapter needs no --output: CHAPTER.md is written to CHAPTER.html, unless that is a file which steplog has not written.",
 
   async execute(args) {
     const { given, values, positionals } = parse("html", args);

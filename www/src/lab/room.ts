@@ -117,15 +117,16 @@ export class Room implements ReactiveController {
 
   /** The first render is a long task already. It reserves the cards' heights only if they move the logs. */
   #reserve(cluster: Element, brokers: Element, samples: Samples): void {
-    if (this.#isFirstRender && !isStacked(brokers)) this.#pause(cluster, "");
+    if (this.#isFirstRender && !isStacked(brokers))
+      this.#pause(cluster, "", new Promise(requestAnimationFrame).then(nextTask));
     else if (this.#parts.reserve(cluster, samples)) this.#pause(cluster, samples.layout);
     this.#isFirstRender = false;
   }
 
   /** Measuring a lesson takes tens of milliseconds, so another layout waits for the next task. */
-  #pause(cluster: Element, layout: string): void {
+  #pause(cluster: Element, layout: string, until = nextTask()): void {
     [this.#pausedAt, cluster.ariaBusy] = [layout, "true"];
-    void nextTask().then(() => {
+    void until.then(() => {
       [this.#pausedAt, cluster.ariaBusy] = [undefined, null];
       this.#host.requestUpdate();
     });
