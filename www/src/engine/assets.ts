@@ -1,6 +1,7 @@
 // The files that are deployed beside the script: the wasm, compiled experiments, storyboards, and the tables for version 1 links.
 
 import { decompressed, fetchFile } from "./load.js";
+import { once } from "./once.js";
 
 declare global {
   /** Set before the script runs where the files are not beside it: in a bundler's output, and in a single HTML file. */
@@ -54,7 +55,15 @@ export async function fetchSiteFile(path: string): Promise<Response> {
   return length === undefined ? response : new Response((await response.arrayBuffer()).slice(0, length));
 }
 
-export async function compiledExperiment(name: string): Promise<Uint8Array> {
+const experiments = new Map<string, () => Promise<Uint8Array>>();
+
+export function compiledExperiment(name: string): Promise<Uint8Array> {
+  const load = experiments.get(name) ?? once(() => fetchExperiment(name));
+  experiments.set(name, load);
+  return load();
+}
+
+async function fetchExperiment(name: string): Promise<Uint8Array> {
   const response = await fetchSiteFile(`experiments/${encodeURIComponent(name)}.bin`);
   return new Uint8Array(await response.arrayBuffer());
 }

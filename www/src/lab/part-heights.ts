@@ -53,12 +53,12 @@ export class PartHeights {
     return hasMeasured;
   }
 
-  /** Where the future is unknown, clients' cards do not shrink until an item of `period` changes. */
-  keep(cluster: Element, period: unknown[]): void {
+  /** Where the future is unknown, the cards that match `selector` do not shrink until an item of `period` changes. */
+  keep(cluster: Element, selector: string, period: unknown[]): void {
     const heights = this.#heights.of([...period, cluster.clientWidth, cluster.className], () => new Map());
     const parts = partsIn(cluster);
     const kept = parts.map((part) =>
-      part.matches(".client")
+      part.matches(selector)
         ? `${Math.min(heights.get(part.dataset["part"]) ?? 0, Math.ceil(contentHeight(part)) + EMPTY_HEIGHT_MAX)}px`
         : "",
     );

@@ -70,7 +70,8 @@ export class Room implements ReactiveController {
   measure(state: unknown, ...period: unknown[]): void {
     const [cluster, brokers] = this.#picture ?? [];
     if (!cluster || !brokers) return;
-    this.#parts.keep(cluster, period);
+    // Below the brokers, a card that shrinks moves no log, and room is short.
+    this.#parts.keep(cluster, isStacked(brokers) ? ".producer" : ".client", period);
     cluster.style.removeProperty("--top");
     this.#fit(state, cluster, brokers, cluster.clientHeight - PADDING - LEGEND_HEIGHT, []);
   }

@@ -11,7 +11,7 @@ declare global {
 
 export function collectClicks(picture: ParentNode, clicked: Element[]): void {
   // What is typed or chosen there would be lost.
-  for (const field of picture.querySelectorAll<HTMLElement>("input, select")) field.inert = true;
+  for (const field of picture.querySelectorAll<HTMLElement>("form, select")) field.inert = true;
   picture.addEventListener(
     "click",
     (event) => {

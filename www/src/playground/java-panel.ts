@@ -162,8 +162,9 @@ export class StepJavaPanel extends LitElement {
   }
 
   /** Creating the editor would make the task of the playground's render too long. */
-  protected override scheduleUpdate(): void | Promise<unknown> {
-    return this.hasUpdated ? super.scheduleUpdate() : nextTask().then(() => super.scheduleUpdate());
+  protected override async scheduleUpdate(): Promise<void> {
+    if (!this.hasUpdated) await nextTask();
+    await super.scheduleUpdate();
   }
 
   protected override updated(): void {

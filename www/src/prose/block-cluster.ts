@@ -2,6 +2,7 @@
 
 import type { Block, Chapter, Tag } from "../chapter/blocks.js";
 import { EMPTY_CLUSTER, blocksOn, defaultLab } from "../chapter/labs.js";
+import { compiledExperiment, experimentNames } from "../engine/assets.js";
 import type { Listing } from "../chapter/listing-files.js";
 import { clientListings } from "../chapter/listings.js";
 import { loadJava } from "../engine/index.js";
@@ -22,6 +23,12 @@ function authorsLab(block: Block): StepLab | undefined {
     labsAround(pre).filter((lab) => ![...hidden.values()].includes(lab)),
     block,
   );
+}
+
+/** Of its lab, if that is built in. */
+export async function fetchExperimentOf(block: Block): Promise<void> {
+  const name = authorsLab(block)?.experiment ?? EMPTY_CLUSTER;
+  if (experimentNames.includes(name)) await compiledExperiment(name);
 }
 
 export function blockCluster(block: Block): StepLab {

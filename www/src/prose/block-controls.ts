@@ -133,7 +133,10 @@ export abstract class BlockControls extends LitElement {
       import("../playground/playground.js"),
       import("../playground/console.js"),
     ];
-    await Promise.all([loadCodecs(), ...scripts]);
+    const experiment = import("./block-cluster.js").then(({ fetchExperimentOf }) =>
+      fetchExperimentOf(this.locate()[1]),
+    );
+    await Promise.all([loadCodecs(), experiment, ...scripts]);
   }
 
   override connectedCallback(): void {

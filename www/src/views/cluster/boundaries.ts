@@ -12,7 +12,7 @@ export interface Boundary {
   offset: number;
   label: string;
   /** It has no label then, and shows only while a link in the page's text highlights it. */
-  isHidden: boolean;
+  isHidden?: boolean;
 }
 
 export interface PlacedBoundary extends Boundary {

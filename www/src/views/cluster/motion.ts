@@ -57,12 +57,20 @@ function fly(arrived: Drawn[], records: Drawn[]): Animation[] {
     const delay = hops.indexOf(hopOf(record)) * FLIGHT_MS * 0.8 + Math.min(before, STAGGERED_MAX) * STAGGER_MS;
     return { record, delay, start: `translate(${from.left - to.left}px, ${from.top - to.top}px)` };
   });
-  return flights.map(({ record, delay, start }) =>
-    record.animate([{ transform: start, opacity: 0 }, { opacity: 1, offset: 0.15 }, { transform: "none" }], {
-      duration: FLIGHT_MS,
-      delay,
-      easing: "ease-in-out",
-      fill: "backwards",
-    }),
+  return flights.flatMap(({ record, delay, start }) =>
+    withKey(record).map((part) =>
+      part.animate([{ transform: start, opacity: 0 }, { opacity: 1, offset: 0.15 }, { transform: "none" }], {
+        duration: FLIGHT_MS,
+        delay,
+        easing: "ease-in-out",
+        fill: "backwards",
+      }),
+    ),
   );
+}
+
+/** A cell's key is drawn before it. */
+function withKey(record: Element): Element[] {
+  const before = record.previousElementSibling;
+  return before?.matches("g.key") ? [before, record] : [record];
 }

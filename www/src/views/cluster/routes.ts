@@ -2,6 +2,8 @@
 
 /** From the brokers' column to a lane that has no other column beside it. */
 const LANE_PX = 12;
+/** From stacked clients to the lane beside them. */
+const STACK_LANE_PX = 5;
 /** A route leaves a card at least this far from its corners. */
 const CORNER_PX = 16;
 /** The padding of a card, which a moving label may cover. */
@@ -13,6 +15,8 @@ export interface End {
   y: number;
   /** The column of a client. */
   side: DOMRect | undefined;
+  /** That column has other clients, so its end does not say whose message it is. */
+  isInStack: boolean;
 }
 
 /** `sides` are the columns of clients. One of the ends is a broker. */
@@ -29,6 +33,10 @@ export function route(from: End, to: End, brokers: DOMRect, sides: DOMRect[]): D
   if (neighbour) {
     const y = Math.max(card.top + CORNER_PX, Math.min(to.y, card.bottom - CORNER_PX));
     return [new DOMPoint(isRight ? card.left : card.right, y), ...along(y)];
+  }
+  if (from.isInStack) {
+    const x = side.left - STACK_LANE_PX;
+    return [new DOMPoint(card.left, from.y), new DOMPoint(x, from.y), new DOMPoint(x, to.y), new DOMPoint(edge, to.y)];
   }
   const [x, isAbove] = [card.left + card.width / 2, side.top < brokers.top];
   const [start, end] = isAbove ? [side.bottom, brokers.top] : [side.top, brokers.bottom];

@@ -95,6 +95,10 @@ export const sizeStyles = css`
   }
 
   @container view (max-width: 560px) {
+    .summary {
+      column-gap: 8px;
+      font-size: 11px;
+    }
     .cluster {
       grid-template-rows: minmax(0, min(16px, var(--top, 16px))) 0 minmax(min-content, 1fr);
       padding: 6px 8px 0;

@@ -88,5 +88,6 @@ function endOf(root: ParentNode, name: string, { records }: ShotMessage): End | 
     card: card.getBoundingClientRect(),
     y: y + height / 2,
     side: card.closest(".side")?.getBoundingClientRect(),
+    isInStack: (card.closest(".side")?.querySelectorAll(".client").length ?? 0) > 1,
   };
 }
