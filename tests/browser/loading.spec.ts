@@ -159,6 +159,7 @@ test("the playground's picture is in its HTML, and clicks before the engine take
   await page.goto("/?experiment=playground", { waitUntil: "commit" });
   await expect(page.locator(".brokers:visible")).toContainText(/Broker 1.*orders-0.*Broker 3/s);
   const before = await page.locator(".lab:visible").boundingBox();
+  await expect(page.locator(".quick-send:visible")).toHaveAttribute("inert");
   await button(page, "+ Broker").click();
   releaseScript();
   await button(page.locator("step-opening-picture"), "+ Broker").click();
@@ -232,7 +233,7 @@ test("a Run button in view fetches the engine and the scripts before its click",
   page.on("request", (request) => requests.push(request.url()));
   await button(page, "Run").click();
   await expect(page.locator(".stdout")).toHaveText("42");
-  expect(requests).toEqual([expect.stringContaining("playground-single.bin")]);
+  expect(requests).toEqual([]);
 });
 
 for (const [reason, body, script] of [
