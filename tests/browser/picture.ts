@@ -48,6 +48,8 @@ export function contentFaults(lab: Element): string[] {
     all(`.gap${selector}`).length > 0
       ? undefined
       : new Set(all(`.record${selector}`).map((record) => record.getAttribute("data-record"))).size;
+  // A record that is processed three times is drawn as two repeats.
+  const repeats = marked(".duplicate:is(.processed *)") && all(".processed .record.duplicate").length;
   const lag = all(".strip").length > 0 && all(".share").length === 0 ? shaded() : undefined;
   const drawn: [RegExp, number | undefined][] = [
     [/^(lag|积压)$/, lag],
@@ -57,7 +59,7 @@ export function contentFaults(lab: Element): string[] {
     [/^(processed|已处理)$/, listed(".consumer", "processed", ".skipped")],
     [/^(lost|丢失)$/, marked(".lost")],
     [/^(never processed|skipped|漏处理)$/, marked(".skipped")],
-    [/^(processed twice|重复处理)$/, marked(".duplicate:is(.processed *)")],
+    [/^(processed (twice|again)|重复处理)$/, repeats],
     [/^(duplicated|重复)$/, marked(".duplicate:is(.strip *)")],
     [/^(in the group|组内成员)$/, all(".group .card").length],
     [/^(in sync|同步副本)$/, textOf(lab.querySelector("[data-shape=isr]")).match(/\d+/g)?.length],
