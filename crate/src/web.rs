@@ -25,7 +25,6 @@ use web_sys::Performance;
 
 use crate::disk::wasm_memory;
 use crate::experiment::Lesson;
-use crate::experiment::java::generate_scheduled;
 use crate::history::action::UserAction;
 use crate::history::story::StepKind;
 use crate::history::why::WhyQuery;
@@ -74,18 +73,12 @@ fn to_js<T: Tsify + Serialize>(value: T) -> Result<Ts<T>> {
     Ok(Ts::new_unchecked(value.serialize(&SERIALIZER)?))
 }
 
-/// Begins a slice of work. The function says whether its time is spent. It first spends it on the code of Java
-/// programs that are about to run.
+/// Begins a slice of work. The function says whether its time is spent.
 fn deadline_after(budget_ms: f64) -> impl FnMut() -> bool {
     wasm_memory::grow_ahead();
     let now = || PERFORMANCE.with(Performance::now);
     let deadline = now() + budget_ms;
-    move || loop {
-        let is_spent = deadline.is_nan() || now() >= deadline;
-        if is_spent || !generate_scheduled() {
-            return is_spent;
-        }
-    }
+    move || deadline.is_nan() || now() >= deadline
 }
 
 fn list_to_js<T: Tsify + Serialize>(values: Vec<T>) -> Result<Vec<Ts<T>>> {

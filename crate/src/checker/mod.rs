@@ -32,6 +32,7 @@ use self::trial::Status;
 use self::verdict::RunCounts;
 pub(crate) use self::verdict::{Verdict, checked_with};
 use crate::experiment::exercise::DataSet;
+use crate::experiment::java::generate_scheduled;
 use crate::history::unplayable::RunError;
 use crate::java::CompileError;
 use crate::message::Message;
@@ -76,6 +77,9 @@ impl Checker {
     /// Simulates until there is a verdict, or `should_pause` returns true. It is asked before each event.
     pub fn work(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Option<Verdict>, RunError> {
         while !should_pause() {
+            if generate_scheduled() {
+                continue;
+            }
             let problem = match self.round.advance() {
                 Status::Running => continue,
                 Status::Failed(problem) => Some(problem),

@@ -2,7 +2,7 @@
 
 use crate::config::GROUP_KEYS;
 use crate::console::Check;
-use crate::experiment::java::{Compilation, executable};
+use crate::experiment::java::executable;
 use crate::experiment::{Acknowledgement, Client, ClientKind};
 use crate::java::{CompileError, Source};
 use crate::message::Message;
@@ -49,7 +49,7 @@ pub(super) fn java_kind(
     let locate = |CompileError { source, line, message, .. }| {
         Message::verbatim(format!("{}:{line}", files[source].name)).with_detail(&message)
     };
-    match executable(files, config, fixed).inspect(Compilation::schedule) {
+    match executable(files, config, fixed) {
         Ok(code) => Ok(code.kind),
         Err(errors) => Err(Message::joined(errors.into_iter().map(locate).collect(), "\n")),
     }

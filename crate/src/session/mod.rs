@@ -46,6 +46,7 @@ use self::branches::Branch;
 use self::journal::Journal;
 use self::link::Translation;
 use self::replay::Replay;
+use crate::experiment::java::generate_scheduled;
 use crate::experiment::{Lesson, Variant};
 use crate::history::run::Run;
 use crate::history::story::{StepKind, Story};
@@ -149,6 +150,9 @@ impl Session {
         should_pause: &mut dyn FnMut() -> bool,
     ) -> Result<Progress, Localized<SessionError>> {
         while !self.is_done() && !should_pause() {
+            if generate_scheduled() {
+                continue;
+            }
             if let Err(error) = self.advance() {
                 if self.recorded.is_none() {
                     self.abandon_branch()?;

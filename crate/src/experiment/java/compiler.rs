@@ -103,12 +103,6 @@ impl Compilation {
         let generate = |library: &Library| library.read(&self.input.files)?.generate(&self.customs.contexts);
         with_library(generate).map_err(CompileError::at_start)?
     }
-
-    /// For a program that is about to run. A page then generates its code in slices.
-    pub fn schedule(self: &Arc<Self>) {
-        #[cfg(target_arch = "wasm32")]
-        super::scheduled::add(self);
-    }
 }
 
 pub(super) fn finish(generation: Generation) -> Result<Arc<Bytecode>, Vec<CompileError>> {

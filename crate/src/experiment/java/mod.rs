@@ -6,7 +6,6 @@ mod customary;
 mod demos;
 mod library;
 mod listing;
-#[cfg(target_arch = "wasm32")]
 mod scheduled;
 mod settings;
 mod supply;
@@ -21,8 +20,7 @@ pub(crate) use self::compiler::{Compilation, can_be_drawn_as, executable, jvm_fi
 pub(crate) use self::library::prepare_library;
 pub use self::listing::JavaCheck;
 pub(crate) use self::listing::needed;
-#[cfg(target_arch = "wasm32")]
-pub(crate) use self::scheduled::generate_scheduled;
+pub(crate) use self::scheduled::{generate_scheduled, schedule_generation};
 pub(crate) use self::supply::first_line;
 use super::{Client, Experiment};
 use crate::java::{CompileError, Source, erase_members};

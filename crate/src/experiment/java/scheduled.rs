@@ -1,10 +1,13 @@
 //! The programs that are about to run and have no code yet. Generating it at their start would block a page.
+//!
+//! The sessions of a thread share their compilations, and so this queue.
 
 use std::cell::RefCell;
 use std::sync::{Arc, Weak};
 
-use super::compiler::{Compilation, finish};
-use crate::java::Generation;
+use super::Config;
+use super::compiler::{Compilation, compile, finish};
+use crate::java::{Generation, Source};
 
 thread_local! {
     static SCHEDULED: RefCell<Vec<(Weak<Compilation>, Option<Generation>)>> = const { RefCell::new(Vec::new()) };
@@ -14,9 +17,10 @@ fn without_code(program: &Weak<Compilation>) -> Option<Arc<Compilation>> {
     program.upgrade().filter(|program| program.code.get().is_none())
 }
 
-pub(super) fn add(program: &Arc<Compilation>) {
+pub(crate) fn schedule_generation(files: &[Source], config: &Config) {
+    let Ok(program) = compile(files, config) else { return };
     SCHEDULED.with_borrow_mut(|scheduled| {
-        scheduled.insert(0, (Arc::downgrade(program), None));
+        scheduled.insert(0, (Arc::downgrade(&program), None));
         scheduled.retain(|(program, _)| without_code(program).is_some());
     });
 }

@@ -1,6 +1,7 @@
 //! Actions during a run: finding their position, taking them, and listing them for a journal.
 
 use super::Run;
+use crate::experiment::java::schedule_generation;
 use crate::experiment::{CONTROL_TOKEN, Control};
 use crate::history::action::{Entry, FrameFaultKind, TimePosition, UserAction};
 use crate::lab::{Action, Setting};
@@ -77,6 +78,9 @@ impl Run {
         let entry = intervention.user_action(|write| self.frame_name(write)).map(|action| Entry { position, action });
         self.taken.truncate(self.actions_taken());
         self.discard_future();
+        if let Intervention::Control(Control::RunJava { name, files }) = &intervention {
+            schedule_generation(files, &self.lab().experiment().java_config(name));
+        }
         self.recording.act(match intervention.clone() {
             Intervention::Reconfigure(setting) => Action::Set(setting),
             Intervention::FrameFault(write, action) => Action::Fault(Fault::Frame { write, action }),

@@ -24,7 +24,7 @@ use super::context::Context;
 use super::program::{Ending, Inspection, Lifecycle, Outline, Position, Program};
 use super::recorder::ProgramNote;
 use crate::experiment::exercise::FAILURES_MAX;
-use crate::experiment::java::{Compilation, executable};
+use crate::experiment::java::{Compilation, executable, schedule_generation};
 use crate::experiment::{Experiment, JavaFault};
 use crate::java::{Clock, CompileError, Exit, Host, Location, Machine, Stream};
 use crate::message::{Message, message};
@@ -58,7 +58,6 @@ pub(super) struct Java {
     setup: JavaSetup,
     source: Arc<JavaProgram>,
     compiled: Result<Arc<Compilation>, Vec<CompileError>>,
-    calls_handle: bool,
     /// The reader has added it. It is no part of the experiment's result.
     is_added: bool,
     has_jitter: bool,
@@ -99,13 +98,11 @@ impl Java {
         setup: JavaSetup,
         is_added: bool,
     ) -> Java {
-        let compiled = executable(&source.files, config, &source.fixed).inspect(Compilation::schedule);
-        let calls_handle = compiled.as_ref().is_ok_and(|compiled| compiled.calls_handle);
+        schedule_generation(&source.files, config);
         Java {
             setup,
             source: Arc::new(source.clone()),
-            compiled,
-            calls_handle,
+            compiled: executable(&source.files, config, &source.fixed),
             is_added,
             has_jitter: false,
             state: State::New,
@@ -340,7 +337,7 @@ impl Program for Java {
     }
 
     fn calls_handle(&self) -> bool {
-        self.calls_handle
+        self.compiled.as_ref().is_ok_and(|compiled| compiled.calls_handle)
     }
 
     fn lifecycle(&self) -> Lifecycle<'_> {

@@ -16,7 +16,6 @@ use self::waits::{Wait, WaitKind};
 use crate::experiment::{Presentation, Role};
 use crate::history::run::Run;
 use crate::history::state::node_of;
-use crate::history::status::Status;
 use crate::history::story::{MarkRow, Story};
 use crate::sim::ReplayDiverged;
 use crate::view::narration::StepView;
@@ -136,10 +135,7 @@ pub(super) fn shots(
     for Transition { event, wait, rounds } in plan {
         let rounds = rounds.into_iter().map(|round| round.messages).collect();
         run.seek_event(event)?;
-        let mut shot = Shot { event, us: run.at(), wait, rounds, scene: run.snapshot().scene(presentation, &options) };
-        if let Some(before) = shots.last() {
-            remove_messages_of_restarted(&mut shot, &before.scene);
-        }
+        let shot = Shot { event, us: run.at(), wait, rounds, scene: run.snapshot().scene(presentation, &options) };
         // Time that passes without a result is shown only if nothing else happens in the step.
         let is_wait_shown = |wait: &Wait| wait.setting.is_some() || shots.len() == 1;
         let has_transition = shot.wait.as_ref().is_some_and(is_wait_shown) || !shot.rounds.is_empty();
@@ -152,17 +148,6 @@ pub(super) fn shots(
     }
     place_session_waits(&mut shots);
     Ok(shots)
-}
-
-/// Messages travel on the scene before, where a client that has restarted since is still drawn as crashed.
-fn remove_messages_of_restarted(shot: &mut Shot, before: &Scene) {
-    let is_crashed =
-        |scene: &Scene, name: &str| scene.clients.iter().any(|of| of.name == name && of.status == Status::Crashed);
-    let has_restarted = |name: &str| is_crashed(before, name) && !is_crashed(&shot.scene, name);
-    shot.rounds.retain_mut(|round| {
-        round.retain(|message| !has_restarted(&message.from) && !has_restarted(&message.to));
-        !round.is_empty()
-    });
 }
 
 /// A scene shows a fencing once it is committed, even if no broker is up to apply it. Moves the wait before that scene.

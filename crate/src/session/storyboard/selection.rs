@@ -2,6 +2,7 @@
 
 use super::changes::{Change, ChangeKind, Importance, is_fault};
 use super::waits::Wait;
+use crate::history::kinds::MarkKind;
 use crate::sorting::SharedSort;
 
 /// Besides the step's own scene. More do not fit into five seconds.
@@ -19,7 +20,7 @@ enum Priority {
     Repeat,
     RepeatedResult,
     First,
-    /// A disruption, or the state before a fault or a wait.
+    /// A disruption, a restart, or the state before a fault or a wait.
     Essential,
 }
 
@@ -38,6 +39,8 @@ pub(super) fn cuts(changes: &[Change], waits: &[Wait], last_event: u64, with_rep
         let priority = match change.importance {
             _ if is_repeated && next.is_some_and(|next| next.us - change.us < SIMULTANEOUS_US) => continue,
             _ if precedes_fault || precedes_wait => Priority::Essential,
+            // Messages travel on the scene before them, where their sender must be up.
+            _ if change.kind == ChangeKind::Mark(MarkKind::Started) => Priority::Essential,
             Importance::Disruption if is_first || change.kind == ChangeKind::Leadership => Priority::Essential,
             Importance::Progress | Importance::Result if is_first => Priority::First,
             Importance::Result | Importance::Disruption if !is_repeated => Priority::RepeatedResult,
