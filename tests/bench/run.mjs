@@ -78,8 +78,12 @@ if (wants("playground")) {
 if (wants("package")) {
   buildSite();
   const { packageRows } = await import("./cluster-start.ts");
-  const { chapterRow } = await import("./chapter.ts");
-  rows.push(...packageRows(options), chapterRow(values.chapter, options.runs));
+  const { commandRow } = await import("./commands.ts");
+  rows.push(
+    ...packageRows(options),
+    commandRow(["check", values.chapter], options.runs),
+    commandRow(["list", "lost"], options.runs),
+  );
 }
 for (const part of ["record", "live", "report"].filter(wants)) {
   buildSite();

@@ -3,8 +3,8 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { type CompiledExperiment, compileCatalog, setJavaLibrary } from "../pkg/steplog.js";
-import { SOURCES_FILE, type Sources } from "../src/bin/authoring-files.js";
+import { type CompiledExperiment, compileCatalog, setJavaLibrary, summarize } from "../pkg/steplog.js";
+import { SOURCES_FILE, SUMMARIES_FILE, type Sources } from "../src/bin/authoring-files.js";
 import { didYouMean } from "../src/bin/command.js";
 import { experimentName, readExperiment } from "../src/bin/experiment-file.js";
 import { loadEngine } from "../src/engine/node.js";
@@ -37,7 +37,10 @@ function builtInSources(): Sources {
 
 /** What the package's `list` and `new` read. They are outside its site, because no page loads them. */
 export function copySources(dist: string): void {
-  writeFileSync(join(dist, SOURCES_FILE), JSON.stringify(builtInSources()));
+  const sources = builtInSources();
+  loadEngine();
+  writeFileSync(join(dist, SOURCES_FILE), JSON.stringify(sources));
+  writeFileSync(join(dist, SUMMARIES_FILE), summarize(sources));
 }
 
 /** Compiles the built-in experiments and `files`. A file replaces the built-in experiment of its name. */

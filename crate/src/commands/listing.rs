@@ -5,7 +5,7 @@ use unicode_width::UnicodeWidthStr;
 use super::output::{ExitStatus, Output, escape_controls};
 use super::search::search;
 use super::table;
-use crate::experiment::reader::{Catalog, Summary};
+use crate::experiment::reader::Summary;
 use crate::experiment::{Experiment, Knob, Lesson, RunMode};
 use crate::message::{Argument, Language, Message, message};
 use crate::ordered::BTreeMap;
@@ -29,19 +29,18 @@ pub(crate) fn is_path(query: &str, exists: bool) -> bool {
 
 pub(crate) struct Listing<'a> {
     /// The built-in experiments.
-    pub catalog: Catalog<'a>,
+    pub summaries: Vec<Summary>,
+    /// Compiles one of them by its name, which takes much longer than a search.
+    pub compile: &'a dyn Fn(&str) -> Result<Lesson, Message>,
     /// The text of `book/search.toml`.
     pub words_file: &'a str,
     pub language: Language,
 }
 
 impl Listing<'_> {
-    fn summaries(&self) -> Result<Vec<Summary>, Message> {
-        self.catalog.summaries().map_err(|error| error.to_message())
-    }
-
     /// Those that match, best first, or all for an empty query.
-    fn find<'s>(&self, all: &'s [Summary], query: &str) -> Result<Vec<&'s Summary>, Message> {
+    fn find(&self, query: &str) -> Result<Vec<&Summary>, Message> {
+        let all = &self.summaries;
         let found = if query.is_empty() { all.iter().collect() } else { search(all, query, self.words_file) };
         if found.is_empty() {
             let names = all.iter().map(|lesson| lesson.name.as_str());
@@ -51,11 +50,8 @@ impl Listing<'_> {
         Ok(found)
     }
 
-    /// Compiles the matches, which takes much longer than finding them.
     pub fn lessons(&self, query: &str) -> Result<Vec<Lesson>, Message> {
-        let all = self.summaries()?;
-        let lessons = self.find(&all, query)?.into_iter().filter_map(|found| self.catalog.lesson(&found.name));
-        lessons.map(|lesson| lesson.map_err(|error| error.to_message())).collect()
+        self.find(query)?.iter().map(|found| (self.compile)(&found.name)).collect()
     }
 
     /// In a pipe, the whole list has one line for each experiment, however long.
@@ -69,8 +65,7 @@ impl Listing<'_> {
     }
 
     fn paragraphs(&self, query: &str) -> Result<Output, Message> {
-        let all = self.summaries()?;
-        let found = self.find(&all, query)?;
+        let found = self.find(query)?;
         let shown = if query.is_empty() { found.len() } else { MATCHES_MAX };
         let text: String = found.iter().take(shown).map(|lesson| self.paragraph(lesson)).collect();
         let more = (found.len() > shown).then(|| message!("list-best-matches", shown, count = found.len()));
@@ -79,12 +74,12 @@ impl Listing<'_> {
     }
 
     /// A name such as `rebalance` may have been meant as a word, so a note names its best matches.
-    pub fn one(&self, entry: Entry<'_>) -> Result<Output, Message> {
-        let (name, all) = (&entry.0.name, self.summaries()?);
-        let others = search(&all, name, self.words_file).into_iter().filter(|other| other.name != *name);
+    pub fn one(&self, entry: Entry<'_>) -> Output {
+        let name = &entry.0.name;
+        let others = search(&self.summaries, name, self.words_file).into_iter().filter(|other| other.name != *name);
         let names: Vec<_> = others.take(RELATED_MAX).map(|other| Message::verbatim(&other.name)).collect();
         let note = (!names.is_empty()).then(|| message!("list-see-also", names = Message::list(names)));
-        Ok(self.output(&self.table(&[entry]), note))
+        self.output(&self.table(&[entry]), note)
     }
 
     fn output(&self, text: &str, note: Option<Message>) -> Output {

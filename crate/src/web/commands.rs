@@ -1,5 +1,7 @@
 //! The exports for the npm package's `run`, `explain`, `grade`, `list` and `new`. They block until the command has ended.
 
+use std::cell::LazyCell;
+
 use js_sys::Function;
 use serde::{Deserialize, Serialize};
 use tsify::{Ts, Tsify};
@@ -202,22 +204,35 @@ pub fn is_path_query(query: &str, exists: bool) -> bool {
     is_path(query, exists)
 }
 
+/// What `list` searches. The package's build stores it, since parsing the sources takes longer than the search.
+#[wasm_bindgen]
+pub fn summarize(sources: Ts<BuiltInSources>) -> Result<Vec<u8>> {
+    let summaries = Catalog { experiments: &sources.to_rust()?.0 }.summaries()?;
+    Ok(postcard::to_allocvec(&summaries).map_err(Message::verbatim)?)
+}
+
 /// `words_file` is the text of book/search.toml. If `query` is a path, `compiled` is that file's lesson.
+/// `prepare_compiler` is called only before a built-in experiment is compiled.
 #[wasm_bindgen(js_name = listCommand)]
 pub fn list_command(
-    sources: Ts<BuiltInSources>,
+    summaries: &[u8],
+    #[wasm_bindgen(unchecked_param_type = "() => BuiltInSources")] prepare_compiler: &Function,
     words_file: &str,
     query: &str,
     compiled: Option<Vec<u8>>,
     lang: &str,
     is_terminal: bool,
 ) -> Result<Ts<CommandOutput>> {
-    let BuiltInSources(experiments) = sources.to_rust()?;
-    let catalog = Catalog { experiments: &experiments };
-    let listing = Listing { catalog, words_file, language: language(lang) };
-    let built_in = catalog.lesson(query).transpose()?;
+    let sources = LazyCell::new(|| serde_wasm_bindgen::from_value(prepare_compiler.call0(&JsValue::NULL)?));
+    let compile = &|name: &str| {
+        let BuiltInSources(experiments) = sources.as_ref().map_err(Message::verbatim)?;
+        Catalog { experiments }.lesson(name)
+    };
+    let summaries = postcard::from_bytes(summaries).map_err(Message::verbatim)?;
+    let listing = Listing { summaries, compile, words_file, language: language(lang) };
+    let built_in = listing.summaries.iter().any(|known| known.name == query).then(|| compile(query)).transpose()?;
     output_to_js(match built_in.or(compiled.as_deref().map(Lesson::from_bytes).transpose()?) {
-        Some(lesson) => listing.one(default_entry(&lesson)?)?,
+        Some(lesson) => listing.one(default_entry(&lesson)?),
         None => listing.matches(query, is_terminal),
     })
 }

@@ -5,22 +5,26 @@ import { existsSync } from "node:fs";
 import words from "../../../book/search.toml";
 import { isPathQuery, listCommand } from "../../pkg/steplog.js";
 import { loadEngine } from "../engine/node.js";
-import { readSources } from "./authoring-files.js";
+import { type Sources, readSources, readSummaries } from "./authoring-files.js";
 import { type Command, oneOf } from "./command.js";
 import { fileAt } from "./experiment-file.js";
 import { loadExperiment, loadJava } from "./experiment.js";
 import { parse } from "./options.js";
 import { printOutput } from "./output.js";
 
+function prepareCompiler(): Sources {
+  loadJava();
+  return readSources();
+}
+
 export const list: Command = {
   async execute(args) {
     const { values, positionals } = parse("list", args);
     const [query, lang] = [positionals.join(" "), oneOf("--lang", values.lang, ["en", "zh"])];
     loadEngine();
-    const sources = readSources();
-    // A search compiles nothing.
-    if (query === "" || sources.some(([name]) => name === query)) loadJava();
     const compiled = isPathQuery(query, existsSync(fileAt(query))) ? loadExperiment(query, lang).compiled : undefined;
-    return printOutput(listCommand(sources, words, query, compiled, lang, process.stdout.isTTY));
+    return printOutput(
+      listCommand(readSummaries(), prepareCompiler, words, query, compiled, lang, process.stdout.isTTY),
+    );
   },
 };

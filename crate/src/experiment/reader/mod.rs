@@ -42,7 +42,7 @@ use self::section::Section;
 use self::source::{At, Read, Source};
 pub(crate) use self::summary::Summary;
 use super::{Experiment, Lesson, Presentation, Variant};
-use crate::message::{Language, Message, message};
+use crate::message::{Argument, Language, Message, message};
 use crate::pasted::Pasted;
 use crate::script::Names;
 use crate::sorting::SharedSort;
@@ -70,14 +70,16 @@ impl<'a> Catalog<'a> {
         })
     }
 
-    /// `None` if there is none of this name.
-    pub fn lesson(self, name: &str) -> Option<Read<Lesson>> {
-        let (_, text) = self.experiments.iter().find(|(known, _)| known == name)?;
-        Some(read_lesson(name, &Catalog::file_of(name), text, Some(self)))
+    pub fn lessons(self) -> Read<Vec<Lesson>> {
+        self.experiments.iter().map(|(name, text)| self.compile(name, text)).collect()
     }
 
-    pub fn lessons(self) -> Read<Vec<Lesson>> {
-        self.experiments.iter().filter_map(|(name, _)| self.lesson(name)).collect()
+    pub fn lesson(self, name: &str) -> Result<Lesson, Message> {
+        self.compile(name, self.text_of(name)?).map_err(|error| error.to_message())
+    }
+
+    fn compile(self, name: &str, text: &str) -> Read<Lesson> {
+        read_lesson(name, &Catalog::file_of(name), text, Some(self))
     }
 }
 

@@ -1,5 +1,6 @@
 //! What a search needs of an experiment. It is read from the TOML alone, because compiling every variant takes seconds.
 
+use serde::{Deserialize, Serialize};
 use toml::de::DeValue;
 
 use super::scenario::title_and_about;
@@ -8,6 +9,7 @@ use super::source::Read;
 use super::{Catalog, Document, read_with, switch};
 use crate::experiment::{Knob, Text};
 
+#[derive(Serialize, Deserialize)]
 pub(crate) struct Summary {
     pub name: String,
     pub title: Text,

@@ -9,7 +9,7 @@ use super::knobs::Knobs;
 use super::{Outcome, print, print_output};
 use crate::commands::listing::{Entry, Listing, default_entries, is_path, run_modes};
 use crate::experiment::{Client, Experiment, Knob, Role, ServerNode, Topic};
-use crate::message::{Language, Message};
+use crate::message::{Argument, Language, Message};
 use crate::native::experiment;
 
 const WORDS_FILE: &str = include_str!("../../../../book/search.toml");
@@ -30,11 +30,13 @@ pub fn execute(Arguments { words, knobs, lang, json }: Arguments) -> Result<(), 
     let query = words.join(" ");
     let is_file = is_path(&query, experiment::file_at(&query).exists());
     let is_one = !knobs.is_empty() || is_file || experiment::names().any(|name| name == query);
-    let listing = Listing { catalog: experiment::built_in(), words_file: WORDS_FILE, language: lang };
+    let catalog = experiment::built_in();
+    let summaries = catalog.summaries().map_err(|error| wrong(error.to_message()))?;
+    let listing = Listing { summaries, compile: &|name| catalog.lesson(name), words_file: WORDS_FILE, language: lang };
     let lesson = is_one.then(|| experiment::load(&query, &[], lang)).transpose().map_err(wrong)?;
     let chosen = lesson.as_ref().map(|lesson| knobs.choose(lesson).map(|variant| (lesson, &variant.experiment)));
     let text = match (chosen.transpose().map_err(wrong)?, json) {
-        (Some(entry), false) => return print_output(listing.one(entry).map_err(wrong)?),
+        (Some(entry), false) => return print_output(listing.one(entry)),
         (None, false) => return print_output(listing.matches(&query, std::io::stdout().is_terminal())),
         (Some(entry), true) => json_text(&[entry]),
         (None, true) => json_text(&default_entries(&listing.lessons(&query).map_err(wrong)?).map_err(wrong)?),
