@@ -6,7 +6,7 @@ import { type Plugin, defineConfig } from "vite";
 
 import { gzipWasm } from "./scripts/gzip-wasm.js";
 import { noPreloadHelper } from "./scripts/no-preload-helper.js";
-import { playgroundChunks } from "./scripts/playground-chunks.js";
+import { earlyRuntime, onDemandChunks } from "./scripts/chunks.js";
 import { preloadPlayground } from "./scripts/preload-playground.js";
 import type { Catalog } from "./src/site/catalog.js";
 import { isPlayground } from "./src/site/location.js";
@@ -54,6 +54,7 @@ export default defineConfig({
     noCopyOfGlobals,
     minifyStyles,
     gzipWasm,
+    earlyRuntime,
     unindentTemplates,
     preloadPlayground(names.filter(isPlayground)),
   ],
@@ -97,12 +98,12 @@ export default defineConfig({
         // Hosts name step-lab.js, so it has no hash. engine/assets.ts needs every chunk in the top directory.
         entryFileNames: ({ name }) => (name === "step-lab" ? "step-lab.js" : "[name]-[hash].js"),
         chunkFileNames: "[name]-[hash].js",
-        // One chunk has all of the first load. It is not step-lab.js itself, because on-demand chunks import it:
+        // One chunk defines the elements. It is not step-lab.js itself, because on-demand chunks import it:
         // a host that includes step-lab.js?v=2 would run it twice.
         codeSplitting: {
           groups: [
             { name: "core", tags: ["$initial"], test: (id) => !/(\/main\.ts|-page\.ts|\.css|\.html)$/.test(id) },
-            playgroundChunks(),
+            onDemandChunks(),
           ],
         },
       },

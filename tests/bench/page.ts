@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Browser, type Page, chromium } from "@playwright/test";
 
+import { LESSON_CHUNKS } from "../../www/scripts/chunks.js";
 import { root } from "../../www/scripts/root.mjs";
 import { serveSite } from "../../www/scripts/static-server.js";
 import type { Catalog } from "../../www/src/site/catalog.js";
@@ -269,7 +270,7 @@ function sizeRows(site: string): Row[] {
   return [
     { what: "engine wasm, gzipped", ours: wasmKb("steplog"), unit: "KB", most: ENGINE_KB_MAX },
     { what: "codecs wasm, gzipped, on demand", ours: wasmKb("codecs"), unit: "KB" },
-    { what: "script of the first load, gzipped", ours: kb(/^(step-lab|core-.*)\.js$/), unit: "KB" },
+    { what: "scripts of a lesson, gzipped", ours: kb(LESSON_CHUNKS), unit: "KB" },
     { what: "all scripts, gzipped", ours: kb(/(?<!^single-file)\.js$/), unit: "KB" },
   ];
 }

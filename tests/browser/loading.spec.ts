@@ -29,6 +29,7 @@ const FILES: { file: RegExp; body: string; suffix?: string; click?: string }[] =
   { file: /links-v1\/hello\.bin/, body: LESSON, suffix: "#lab=hello&hash=1&seed=1&at=0" },
   { file: /mine\.toml/, body: '<step-lab src="mine.toml"></step-lab>' },
   { file: /experiments\/index\.json/, body: PLAYGROUND, click: "Scenarios" },
+  { file: /lesson-[\w-]+\.js/, body: LESSON },
   { file: /sequence-view-[\w-]+\.js/, body: '<step-lab experiment="hello" view="sequence"></step-lab>' },
   { file: /details-[\w-]+\.js/, body: LESSON, click: "Share" },
   { file: /playground-[\w-]+\.js/, body: PLAYGROUND },
@@ -151,6 +152,12 @@ test("the playground shows its opening picture without the engine, where the liv
   release();
   await expect(button(page, "Play")).toBeVisible();
   await expect.poll(() => brokers.boundingBox()).toEqual(before);
+});
+
+test("the lists below a playground appear although its download hangs", async ({ page }) => {
+  await holdBack(page, /steplog_bg-/);
+  await page.goto("/?experiment=playground", { waitUntil: "commit" });
+  await expect(page.locator("step-catalog")).toBeVisible({ timeout: 20_000 });
 });
 
 test("the playground's picture is in its HTML, and clicks before the engine take effect", async ({ page }) => {

@@ -210,8 +210,9 @@ for (const viewport of [COLUMN, PHONE])
     [LESSON, 1],
     ["keys-and-partitions", 2],
     ["partition-assignment", 3],
+    ["consumer-groups", 3],
   ] as const)
-    test(`at ${viewport.width} px, what moves in ${name} covers no text, and no card shrinks`, async ({
+    test(`at ${viewport.width} px, what moves in ${name} is whole and covers no text, and no card shrinks`, async ({
       lab,
       page,
     }) => {
@@ -228,6 +229,7 @@ for (const viewport of [COLUMN, PHONE])
           for (const label of root.querySelectorAll(".moving")) {
             const one = label.getBoundingClientRect();
             moved++;
+            if (one.left < lab.getBoundingClientRect().left) covered.add("the edge of the lab");
             for (const text of texts) {
               const { left, right, top, bottom } = text.getBoundingClientRect();
               const overlap = [

@@ -13,6 +13,7 @@ import { DEFAULT_PLAYGROUND } from "../src/lab/attributes.js";
 import { type Language, languageOfTag } from "../src/messages/language.js";
 import { type StoredOpening, openingFile } from "../src/playground/still.js";
 import type { StaticLab } from "../src/site/static-lab.js";
+import { LESSON_CHUNKS } from "./chunks.js";
 import { root } from "./root.mjs";
 
 type Renderer = typeof import("../src/site/static-lab.js");
@@ -93,15 +94,14 @@ class Book {
   readonly #facts: InstanceType<Renderer["Facts"]>;
   /** By attributes: one run serves every page in both languages. */
   readonly #labs = new Map<string, Record<Language, StaticLab>>();
-  /** The chunks that step-lab.js imports. Preloading them saves a round trip. */
+  /** Preloading them saves two round trips. */
   readonly #chunks: string[];
 
   constructor(site: string, renderer: Renderer) {
     this.#site = site;
     this.#renderer = renderer;
     this.#facts = new renderer.Facts();
-    const script = readFileSync(join(site, "step-lab.js"), "utf8");
-    this.#chunks = [...script.matchAll(/(?:import|from)\s*"\.\/([^"]+)"/g)].map(([, file]) => file ?? "");
+    this.#chunks = readdirSync(site).filter((file) => LESSON_CHUNKS.test(file));
   }
 
   async fill(file: string, language: Language): Promise<void> {

@@ -7,12 +7,14 @@ import type { LessonInfo } from "../engine/index.js";
 import { elapsed } from "../format.js";
 import { counters } from "../lab/counters.js";
 import { doing } from "../lab/doing.js";
-import { DEFAULT_SPACE, labStyles, view } from "../lab/lab-template.js";
+import { labStyles } from "../lab/lab-styles.js";
+import { view } from "../lab/lab-template.js";
 import { samplesOf } from "../lab/lesson-samples.js";
-import { PartHeights } from "../lab/part-heights.js";
+import { ReservedHeights } from "../lab/part-heights.js";
 import { nameMarker } from "../lab/names.js";
 import { markup } from "../lab/narration.js";
 import { isSceneView, type Player } from "../lab/player.js";
+import { DEFAULT_SPACE } from "../lab/room.js";
 import { loadView } from "../lab/view-modules.js";
 import type { Language } from "../messages/language.js";
 import { placeLines } from "../views/cluster/lines.js";
@@ -41,7 +43,7 @@ export class StepFigure extends LitElement {
   language: Language = "en";
   heights: Heights = {};
   #captioning: Captioning = { hasTitle: false };
-  readonly #partHeights = new PartHeights();
+  readonly #partHeights = new ReservedHeights();
   #space = { ...DEFAULT_SPACE, height: BROKERS_HEIGHT };
 
   static override styles = [
@@ -163,7 +165,10 @@ export class StepFigure extends LitElement {
     for (const [name, part] of this.#parts()) part.style.minHeight = `${this.heights[name] ?? 0}px`;
     const cluster = this.renderRoot.querySelector(".cluster");
     const samples = samplesOf(this.player, this.#space, this.language);
-    if (cluster && samples) this.#partHeights.reserve(cluster, samples);
+    if (cluster && samples) {
+      this.#partHeights.measure(cluster, samples);
+      this.#partHeights.apply(cluster, samples);
+    }
     if (cluster) placeLines(cluster);
     // The other views measure themselves, and draw again in the next frame.
     if (isSceneView(this.player.view)) return;

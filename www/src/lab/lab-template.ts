@@ -7,39 +7,20 @@ import type { Tab } from "../engine/index.js";
 import { clusterMessages } from "../messages/cluster.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
-import { shared, tokens } from "../theme.js";
-import { chartStyles, chartView } from "../views/chart/chart-view.js";
+import { chartView } from "../views/chart/chart-view.js";
 import { clusterView, type Picture } from "../views/cluster/cluster-view.js";
-import { clusterStyles } from "../views/cluster/cluster.css.js";
 import type { Space } from "../views/cluster/layout.js";
-import { trafficStyles } from "../views/cluster/traffic.css.js";
 import { traffic } from "../views/cluster/traffic.js";
-import { outputStyles, outputView } from "../views/output/output-view.js";
+import { outputView } from "../views/output/output-view.js";
 import { beforeAndAfter } from "./branches.js";
 import { raises } from "./commands.js";
 import { footer, knobs, tabs, transport } from "./controls.js";
 import { counters } from "./counters.js";
 import { labFrame } from "./lab-frame.js";
-import { frameStyles } from "./lab.css.js";
 import { narration, stepList } from "./narration.js";
 import type { Player } from "./player.js";
-import { printStyles } from "./print.css.js";
 import { actionOf } from "./step-action.js";
 import { waitText } from "./wait-text.js";
-
-export const labStyles = [
-  tokens,
-  shared,
-  frameStyles,
-  ...clusterStyles,
-  trafficStyles,
-  outputStyles,
-  chartStyles,
-  printStyles,
-];
-
-/** The brokers' room in a 720 px column, until it has been measured. */
-export const DEFAULT_SPACE: Space = { width: 324, height: 350 };
 
 export interface Surroundings {
   language: Language;

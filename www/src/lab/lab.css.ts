@@ -525,13 +525,17 @@ export const frameStyles = css`
     left: 0;
     display: flex;
     width: min(420px, 100% - 16px);
-    max-height: 440px;
+    max-height: min(440px, var(--available, 440px));
     border: 1px solid var(--_lane);
     border-radius: 12px;
     outline: none;
     background: var(--_bg);
     box-shadow: 0 8px 28px #0003;
     font-size: 13px;
+  }
+  /* They end with their buttons, which must be in view. */
+  .popover.settings {
+    max-height: var(--available, 440px);
   }
   .popover:is(.frame, .batch, .checks) {
     width: min(600px, 100% - 16px);

@@ -20,11 +20,11 @@ function contentHeight(card: HTMLElement): number {
 /** Renders each template in turn over `parent`. The browser never paints them. */
 export function measureEach<Result>(
   parent: Element,
-  templates: TemplateResult[],
+  templates: Iterable<TemplateResult>,
   measure: (sample: HTMLElement) => Result,
 ): Result[] {
   const sample = parent.appendChild(Object.assign(document.createElement("div"), { className: "sample" }));
-  const results = templates.map((template) => {
+  const results = Array.from(templates, (template) => {
     render(template, sample);
     return measure(sample);
   });
@@ -32,28 +32,48 @@ export function measureEach<Result>(
   return results;
 }
 
-export class PartHeights {
-  readonly #heights = new Memo<Heights>();
+/** Removes and yields the first of `items`, and more until `budgetMs` have passed. */
+function* takeFor<Item>(budgetMs: number, items: Item[]): Generator<Item> {
+  const end = performance.now() + budgetMs;
+  do yield* items.splice(0, 1);
+  while (items.length > 0 && performance.now() < end);
+}
 
-  /** Each part gets the greatest height that it has in the lesson. Returns whether it had to measure them. */
-  reserve(cluster: Element, samples: Samples): boolean {
-    let hasMeasured = false;
-    const heights = this.#heights.of([...samples.inputs, samples.layout, cluster.clientWidth], () => {
-      const heights: Heights = new Map();
-      measureEach(cluster, samples.pictures(), (sample) => {
-        for (const part of partsIn(sample)) {
-          const [name, { height }] = [part.dataset["part"], part.getBoundingClientRect()];
-          heights.set(name, Math.max(heights.get(name) ?? 0, Math.ceil(height)));
-        }
-      });
-      hasMeasured = true;
-      return heights;
-    });
-    for (const part of partsIn(cluster)) part.style.minHeight = `${heights.get(part.dataset["part"]) ?? 0}px`;
-    return hasMeasured;
+/** The greatest height that each part has in a lesson. */
+export class ReservedHeights {
+  readonly #lesson = new Memo<{ heights: Heights; unmeasured?: TemplateResult[] }>();
+
+  #of(cluster: Element, { inputs, layout }: Samples) {
+    return this.#lesson.of([...inputs, layout, cluster.clientWidth], () => ({ heights: new Map() }));
   }
 
-  /** Where the future is unknown, the cards that match `selector` do not shrink until an item of `period` changes. */
+  /** Goes on where the last call has stopped. Returns whether anything was left. */
+  measure(cluster: Element, samples: Samples, budgetMs = Infinity): boolean {
+    const lesson = this.#of(cluster, samples);
+    if ((lesson.unmeasured ??= samples.pictures()).length === 0) return false;
+    measureEach(cluster, takeFor(budgetMs, lesson.unmeasured), (sample) => {
+      for (const part of partsIn(sample)) {
+        const [name, { height }] = [part.dataset["part"], part.getBoundingClientRect()];
+        lesson.heights.set(name, Math.max(lesson.heights.get(name) ?? 0, Math.ceil(height)));
+      }
+    });
+    return true;
+  }
+
+  /** Returns false, and changes nothing, until all samples are measured. */
+  apply(cluster: Element, samples: Samples): boolean {
+    const { heights, unmeasured } = this.#of(cluster, samples);
+    if (unmeasured?.length !== 0) return false;
+    for (const part of partsIn(cluster)) part.style.minHeight = `${heights.get(part.dataset["part"]) ?? 0}px`;
+    return true;
+  }
+}
+
+/** For a run whose future is unknown. */
+export class KeptHeights {
+  readonly #heights = new Memo<Heights>();
+
+  /** The cards that match `selector` do not shrink until an item of `period` changes. */
   keep(cluster: Element, selector: string, period: unknown[]): void {
     const heights = this.#heights.of([...period, cluster.clientWidth, cluster.className], () => new Map());
     const parts = partsIn(cluster);

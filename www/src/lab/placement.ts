@@ -3,7 +3,6 @@
 import { computePosition, flip, offset, shift, size } from "@floating-ui/dom";
 
 const MARGIN = 8;
-const HEIGHT_MAX = 440;
 
 /** Lays an element over a pane of the lab. */
 export function dock(element: HTMLElement, pane: Element, lab: Element): void {
@@ -20,7 +19,7 @@ export function dock(element: HTMLElement, pane: Element, lab: Element): void {
 
 /** Puts an element above or below `anchor`, which is relative to the lab, and keeps it in the visible part of the lab. */
 export async function place(element: HTMLElement, anchor: DOMRect, lab: Element): Promise<void> {
-  Object.assign(element.style, { width: "", height: "" });
+  Object.assign(element.style, { width: "", height: "", maxHeight: "" });
   const origin = lab.getBoundingClientRect();
   const bounds = new DOMRect(anchor.x + origin.x, anchor.y + origin.y, anchor.width, anchor.height);
   const inside = { boundary: lab, padding: MARGIN } as const;
@@ -32,10 +31,7 @@ export async function place(element: HTMLElement, anchor: DOMRect, lab: Element)
       shift({ ...inside, crossAxis: true }),
       size({
         ...inside,
-        apply: ({ availableHeight }) => {
-          // The settings end with their buttons, which must be in view.
-          element.style.maxHeight = `${Math.min(element.matches(".settings") ? Infinity : HEIGHT_MAX, availableHeight)}px`;
-        },
+        apply: ({ availableHeight }) => element.style.setProperty("--available", `${availableHeight}px`),
       }),
     ],
   });

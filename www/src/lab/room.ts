@@ -6,16 +6,18 @@ import { nextTask } from "../engine/scheduler.js";
 import { Memo } from "../memo.js";
 import { SIDES, type Side, type Space } from "../views/cluster/layout.js";
 import { placeLines } from "../views/cluster/lines.js";
-import { DEFAULT_SPACE } from "./lab-template.js";
 import type { Samples } from "./lesson-samples.js";
-import { PartHeights, measureEach } from "./part-heights.js";
+import { KeptHeights, ReservedHeights, measureEach } from "./part-heights.js";
 
+/** The brokers' room in a 720 px column, until it has been measured. */
+export const DEFAULT_SPACE: Space = { width: 324, height: 350 };
 /** From this width, full screen shows two views. */
 const SPLIT_WIDTH_MIN = 1100;
 /** Of the cluster view. */
 const PADDING_TOP = 10;
 const PADDING = PADDING_TOP + 2;
 const LEGEND_HEIGHT = 26;
+const MEASURING_SLICE_MS = 25;
 
 const heightOf = (element: Element | null | undefined): number => element?.getBoundingClientRect().height ?? 0;
 
@@ -26,14 +28,14 @@ const isStacked = (brokers: Element): boolean =>
 export class Room implements ReactiveController {
   space: Space = DEFAULT_SPACE;
   readonly #host: ReactiveElement;
-  readonly #parts = new PartHeights();
+  readonly #kept = new KeptHeights();
+  readonly #reserved = new ReservedHeights();
   readonly #rowHeights = new Memo<number[]>();
   readonly #lessonFit = new Memo<{ tight: Side[] }>();
   #observer: ResizeObserver | undefined;
   #measured: unknown;
-  /** The layout whose samples were measured in this task. Empty if none may be. */
-  #pausedAt: string | undefined;
-  #isFirstRender = true;
+  /** No sample is measured before the next frame. */
+  #isPaused = false;
 
   constructor(host: ReactiveElement) {
     this.#host = host;
@@ -71,7 +73,7 @@ export class Room implements ReactiveController {
     const [cluster, brokers] = this.#picture ?? [];
     if (!cluster || !brokers) return;
     // Below the brokers, a card that shrinks moves no log, and room is short.
-    this.#parts.keep(cluster, isStacked(brokers) ? ".producer" : ".client", period);
+    this.#kept.keep(cluster, isStacked(brokers) ? ".producer" : ".client", period);
     cluster.style.removeProperty("--top");
     this.#fit(state, cluster, brokers, cluster.clientHeight - PADDING - LEGEND_HEIGHT, []);
   }
@@ -82,7 +84,6 @@ export class Room implements ReactiveController {
     const lab = cluster?.closest(".lab");
     // On paper the picture decides the height.
     if (!cluster || !brokers || !lab || matchMedia("print").matches) return;
-    if (this.#pausedAt !== undefined && this.#pausedAt !== samples.layout) return;
     const rows = [...lab.querySelectorAll(".comparison, .counters, .caption")].reduce(
       (sum, row) => sum + heightOf(row),
       0,
@@ -96,7 +97,9 @@ export class Room implements ReactiveController {
     const height = Math.round(heightOf(cluster) + (hasCaption ? rows - rowsMax : 0)) - PADDING;
     const fit = this.#lessonFit.of([...samples.inputs, cluster.offsetWidth, height], () => ({ tight: [] }));
     const isSettled = fit === this.#measured && brokers.clientWidth >= this.space.width;
-    if (isSettled) this.#reserve(cluster, brokers, samples);
+    // Rendering another picture is a long task already. Stacked cards cannot wait, since they move the logs.
+    if (!isSettled && !isStacked(brokers)) this.#pause(cluster);
+    if (isSettled && !this.#reserve(cluster, brokers, samples)) return placeLines(cluster);
     const [estimate = 0, drawing = 0, legend = 0] = [".space", ".drawing", ".legend"].map((part) =>
       heightOf(cluster.querySelector(part)),
     );
@@ -116,19 +119,18 @@ export class Room implements ReactiveController {
     if (!isSettled) this.#host.requestUpdate();
   }
 
-  /** The first render is a long task already. It reserves the cards' heights only if they move the logs. */
-  #reserve(cluster: Element, brokers: Element, samples: Samples): void {
-    if (this.#isFirstRender && !isStacked(brokers))
-      this.#pause(cluster, "", new Promise(requestAnimationFrame).then(nextTask));
-    else if (this.#parts.reserve(cluster, samples)) this.#pause(cluster, samples.layout);
-    this.#isFirstRender = false;
+  /** Measuring a lesson takes tens of milliseconds. Returns false while some of that is left for a later render. */
+  #reserve(cluster: Element, brokers: Element, samples: Samples): boolean {
+    const budgetMs = isStacked(brokers) ? Infinity : MEASURING_SLICE_MS;
+    if (!this.#isPaused && this.#reserved.measure(cluster, samples, budgetMs)) this.#pause(cluster);
+    return this.#reserved.apply(cluster, samples);
   }
 
-  /** Measuring a lesson takes tens of milliseconds, so another layout waits for the next task. */
-  #pause(cluster: Element, layout: string, until = nextTask()): void {
-    [this.#pausedAt, cluster.ariaBusy] = [layout, "true"];
-    void until.then(() => {
-      [this.#pausedAt, cluster.ariaBusy] = [undefined, null];
+  #pause(cluster: Element): void {
+    if (this.#isPaused) return;
+    [this.#isPaused, cluster.ariaBusy] = [true, "true"];
+    void new Promise(requestAnimationFrame).then(nextTask).then(() => {
+      [this.#isPaused, cluster.ariaBusy] = [false, null];
       this.#host.requestUpdate();
     });
   }

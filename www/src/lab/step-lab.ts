@@ -17,18 +17,16 @@ import type { StepPlayground } from "../playground/playground.js";
 import type { Opening } from "../playground/scenario.js";
 import { prefersReducedMotion } from "../views/cluster/motion.js";
 import { COMMAND, type Command, type Details } from "./commands.js";
-import { nextSlot } from "./controls.js";
 import type { DetailsView } from "./details.js";
 import type { LabStatus, StepLabElement } from "./element.js";
 import { EngineStatus } from "./engine-status.js";
 import { documentParsed } from "./inline-file.js";
 import { shortcut } from "./keyboard.js";
-import { labStyles, labTemplate } from "./lab-template.js";
-import { samplesOf } from "./lesson-samples.js";
+import { labStyles } from "./lab-styles.js";
 import { linkParameters, linkTo, parseLink, playgroundParameters, shareUrl, type Link } from "./link.js";
 import { openLesson, type OpenLesson } from "./open-lesson.js";
 import { PictureMotion, isSamePlace } from "./picture-motion.js";
-import { Player } from "./player.js";
+import type { Player } from "./player.js";
 import { Popover } from "./popover.js";
 import { Room } from "./room.js";
 import type { Destination, RunState } from "./run-state.js";
@@ -47,6 +45,11 @@ const TEXT_PROPERTIES = ["experiment", "src", "storyboard", "seed", "knobs", "st
 
 /** The reader may have changed the lab since, so setting the same value again has an effect. */
 const ALWAYS = { hasChanged: () => true };
+
+/** Loaded before any lab has a player. */
+let lessons: typeof import("./lesson.js");
+
+const loadLessons = async () => (lessons = await loadChunk(import("./lesson.js")));
 
 @customElement("step-lab")
 export class StepLab extends LitElement implements StepLabElement {
@@ -175,10 +178,11 @@ export class StepLab extends LitElement implements StepLabElement {
       const [start, view] = [link?.destination ?? this.#start(), link?.view ?? parseView(this.view, text)];
       const [seed, knobs] = [parseSeed(link?.seed || this.seed, text), parseKnobs(link?.knobs || this.knobs, text)];
       const changed = (): void => this.requestUpdate();
-      const opened = await openLesson(
+      const opening = openLesson(
         { source, seed, knobs, link, start },
         { signal, changed, failed: this.#fail, whileLoading: (work) => this.#engine.during(work) },
       );
+      const [opened, { Player, labTemplate }] = await Promise.all([opening, loadLessons()]);
       if (!opened || signal.aborted) return;
       if (opened.run.state.lesson.isExercise) return await this.#openPlayground(saved, link, signal);
       this.#linkProblem = link && { truncated: link.truncated, unread: opened.unread };
@@ -437,14 +441,14 @@ export class StepLab extends LitElement implements StepLabElement {
       </div>`;
     const { space, fullScreen, split } = this.#room;
     if (player.run.session || player.run.state.sequence) this.#loadViews(player).catch(this.#fail);
-    return labTemplate(player, {
+    return lessons.labTemplate(player, {
       language,
       space,
       fullScreen,
       split,
       engineStatus,
       notice: this.#notice(player.run),
-      next: nextSlot(language),
+      next: lessons.nextSlot(language),
       hasRecordOpen: details?.details.show === "record",
       popover: this.#popover.render(text, (view) => [view.details.show, view.render(this.sceneOf(player), language)]),
       ...(details?.details.show === "frame" && { frame: details.details.frame.id }),
@@ -466,7 +470,7 @@ export class StepLab extends LitElement implements StepLabElement {
     const { player } = this;
     if (!player || this.playground) return;
     const [before, now, { isAtStart }] = [this.#shown, player.run.state, player];
-    const samples = samplesOf(player, this.#room.space, this.#language);
+    const samples = lessons.samplesOf(player, this.#room.space, this.#language);
     if (samples) this.#room.measureLesson(samples);
     else this.#room.measure(now, now.lesson);
     this.#shown = { state: now, isAtStart };

@@ -3,7 +3,6 @@
 import { LitElement, css, html, type TemplateResult } from "lit";
 import { property } from "lit/decorators.js";
 
-import { clientLabels } from "../client-labels.js";
 import { customElement } from "../custom-element.js";
 import { fetchGzippedText } from "../engine/assets.js";
 import { counters } from "../lab/counters.js";
@@ -11,17 +10,14 @@ import { Drawer } from "../lab/drawer.js";
 import { labFrame } from "../lab/lab-frame.js";
 import { Room } from "../lab/room.js";
 import type { StoryboardIndex } from "../lab/storyboards.js";
-import { clusterMessages } from "../messages/cluster.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { isPlayground } from "../site/location.js";
-import { clusterView } from "../views/cluster/cluster-view.js";
 import type { Space } from "../views/cluster/layout.js";
 import { loadShares } from "../views/cluster/load-shares.js";
 import { toolbar } from "./bars.js";
-import { opensMenu } from "./commands.js";
 import { collectClicks } from "./early-clicks.js";
-import { clientControls } from "./menus.js";
+import { liveCluster } from "./live-cluster.js";
 import { needsConsole } from "./panels.js";
 import type { Opening } from "./scenario.js";
 import { openingFile, type StoredOpening } from "./still.js";
@@ -95,22 +91,11 @@ export class OpeningPicture extends LitElement {
 
 export function openingTemplate(stored: StoredOpening, space: Space, language: Language): TemplateResult {
   const { lesson, controls, shot } = stored;
-  const picture = clusterView({
-    ...new Drawer({ isLive: true }).drawShot(shot, [{ shots: [shot] }], lesson, space),
-    cells: lesson.cells,
-    details: lesson.details,
-    text: clusterMessages[language],
-    labelOf: clientLabels(lesson.clients, language),
-    live: {
-      openMenu: (card) => opensMenu({ menu: "card", card }),
-      clientControls: (client) => clientControls(client, controls, language),
-      clientBody: undefined,
-    },
-  });
+  const drawing = new Drawer({ isLive: true }).drawShot(shot, [{ shots: [shot] }], lesson, space);
   const body = html`${toolbar({ controls, canAct: true }, "", language)}
     <div class="stage ${needsConsole(lesson, controls) ? "split" : "folded"}">
       <div class="pane picture">
-        <div class="view">${picture}</div>
+        <div class="view">${liveCluster(drawing, lesson, controls, language)}</div>
         <div class="readout">
           ${counters({ counters: [], totals: shot.scene.totals, hasRealClients: false }, language)}
           <p class="activity">${playgroundMessages[language].loading}</p>

@@ -15,21 +15,19 @@ import { labFrame } from "../lab/lab-frame.js";
 import { frameStyles } from "../lab/lab.css.js";
 import { Popover } from "../lab/popover.js";
 import { Room } from "../lab/room.js";
-import { clusterMessages } from "../messages/cluster.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { shared } from "../theme.js";
-import { clusterView, type Picture } from "../views/cluster/cluster-view.js";
 import { clusterStyles } from "../views/cluster/cluster.css.js";
 import { Motion } from "../views/cluster/motion.js";
 import { shape, shapesIn } from "../views/cluster/shapes.js";
-import { PLAYGROUND_COMMAND, opensMenu, requests, type Panel, type PlaygroundCommand } from "./commands.js";
+import { PLAYGROUND_COMMAND, requests, type Panel, type PlaygroundCommand } from "./commands.js";
 import { noQuorumSentence } from "./controller-wait.js";
 import type { StepConsole } from "./console.js";
 import { actionText } from "./history.js";
+import { liveCluster, type ClientBody } from "./live-cluster.js";
 import type { LiveRun } from "./live-run.js";
-import { clientControls } from "./menus.js";
 import { PanelSize } from "./panel-size.js";
 import { PANEL_MODULES, panelPane, type Panels } from "./panels.js";
 import { playgroundStyles } from "./playground.css.js";
@@ -54,7 +52,7 @@ export interface Parts {
   panels?: Panels;
   clock: TemplateResult;
   popover: OwnContent;
-  clientBody?: NonNullable<Picture["live"]>["clientBody"];
+  clientBody?: ClientBody;
 }
 
 /** What the cluster view and the sequence diagram are limited to. */
@@ -289,26 +287,10 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     </div>`;
   }
 
-  #cluster(run: Run, drawing: Drawing, clientBody?: Parts["clientBody"]): TemplateResult {
-    const { language } = this;
-    return clusterView({
-      ...drawing,
-      cells: run.state.lesson.cells,
-      details: run.state.lesson.details,
-      text: clusterMessages[language],
-      labelOf: clientLabels(run.state.lesson.clients, language),
-      live: {
-        openMenu: (card) => opensMenu({ menu: "card", card }),
-        clientControls: (client) => (run.hasCurrentControls ? clientControls(client, run.controls, language) : nothing),
-        clientBody,
-      },
-    });
-  }
-
   /** Most of a first render is compiling the templates and the engine's functions. This trial off the page does that. */
   protected renderTrial(run: Run): void {
     const drawing = new Drawer({ isLive: true }).draw(run, this.#room.space, { topics: [] });
-    render(this.#cluster(run, drawing), new DocumentFragment());
+    render(liveCluster(drawing, run.state.lesson, run.controls, this.language), new DocumentFragment());
   }
 
   protected renderRun(run: Run): TemplateResult {
@@ -324,13 +306,14 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     // The totals cover the whole cluster, so a part of it has none.
     const { scope } = shown;
     const notice = messageOf(run.problem ?? this.notice, language);
+    const controls = run.hasCurrentControls ? run.controls : undefined;
     const body = html`
       ${parts.bars}
       <div class="stage ${size.mode}">
         <div class="pane picture">
           ${parts.pictureHeading}
           <div id="picture" class="view ${run.canAct ? "" : "read-only"} ${isBusy ? "busy" : ""}">
-            ${parts.picture ?? this.#cluster(run, drawing, parts.clientBody)}
+            ${parts.picture ?? liveCluster(drawing, run.state.lesson, controls, language, parts.clientBody)}
           </div>
           <div class="readout">
             ${scope ? nothing : counters({ counters: parts.counters ?? [], totals: scene.totals, hasRealClients: run.state.timeline.lanes.some(({ real }) => real) }, language)}

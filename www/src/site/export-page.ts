@@ -26,9 +26,12 @@ async function run({ toml, link, page, theme, ...options }: Job): Promise<JobRes
   return { files: await Promise.all(files.map(async (file) => ({ name: file.name, base64: await base64Of(file) }))) };
 }
 
-const token = location.hash.slice(1);
-if (/^[\w-]+$/.test(token)) {
+async function fetchAndRun(token: string): Promise<void> {
   const job = (await (await fetch(`jobs/${token}`)).json()) as Job;
   const result = await run(job).catch((error: unknown) => ({ error: messageOf(error) }));
   await fetch(`jobs/${token}`, { method: "POST", body: JSON.stringify(result) });
 }
+
+const token = location.hash.slice(1);
+// A top-level await anywhere in the site makes the bundler add a request to most dynamic imports.
+if (/^[\w-]+$/.test(token)) void fetchAndRun(token);

@@ -6,9 +6,11 @@ import { css, html, type CSSResultGroup, type TemplateResult } from "lit";
 
 import { openSession, type Scene } from "../engine/index.js";
 import { workUntil } from "../engine/scheduler.js";
-import { DEFAULT_SPACE, labStyles, labTemplate } from "../lab/lab-template.js";
+import { labStyles } from "../lab/lab-styles.js";
+import { labTemplate } from "../lab/lab-template.js";
 import { stepList } from "../lab/narration.js";
 import { Player, isSceneView } from "../lab/player.js";
+import { DEFAULT_SPACE } from "../lab/room.js";
 import { Run } from "../lab/run.js";
 import { parseKnobs, parseSeed, parseStep, parseView } from "../lab/attributes.js";
 import { StoredRun } from "../lab/stored-run.js";

@@ -24,6 +24,8 @@ import { indexStyles, windowWide } from "./step-index.css.js";
 
 const FEATURED = "acks-and-failover";
 const FIRST_FRAMES_MS = 200;
+/** A playground does not start while it is off screen, or its download hangs. */
+const PLAYGROUND_WAIT_MS = 5000;
 
 @customElement("step-index")
 export class StepIndex extends LitElement {
@@ -66,6 +68,7 @@ export class StepIndex extends LitElement {
     if (!isPlayground(this.opened ?? "")) return;
     await new Promise((resolve) => {
       for (const type of ["step-ready", "step-error"]) this.addEventListener(type, resolve, { once: true });
+      setTimeout(resolve, PLAYGROUND_WAIT_MS);
     });
     await new Promise((resolve) => setTimeout(resolve, FIRST_FRAMES_MS));
   }

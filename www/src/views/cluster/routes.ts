@@ -19,9 +19,18 @@ export interface End {
   isInStack: boolean;
 }
 
+interface Route {
+  line: DOMPoint[];
+  /** The part of it that has room for a moving label. */
+  way: DOMPoint[];
+}
+
+const routeOf = (way: DOMPoint[], lead: DOMPoint[] = []): Route => ({ line: [...lead, ...way], way });
+const reversed = ({ line, way }: Route): Route => ({ line: line.toReversed(), way: way.toReversed() });
+
 /** `sides` are the columns of clients. One of the ends is a broker. */
-export function route(from: End, to: End, brokers: DOMRect, sides: DOMRect[]): DOMPoint[] {
-  if (to.side) return route(to, { ...from, side: undefined }, brokers, sides).reverse();
+export function route(from: End, to: End, brokers: DOMRect, sides: DOMRect[]): Route {
+  if (to.side) return reversed(route(to, { ...from, side: undefined }, brokers, sides));
   const isBeside = (side: DOMRect): boolean => side.right <= brokers.left || brokers.right <= side.left;
   const { card, side } = from;
   const neighbour = [side ?? sides[0]].find((column) => column && isBeside(column));
@@ -29,18 +38,18 @@ export function route(from: End, to: End, brokers: DOMRect, sides: DOMRect[]): D
   const edge = isRight ? brokers.right : brokers.left;
   const lane = neighbour ? (edge + (isRight ? neighbour.left : neighbour.right)) / 2 : edge - LANE_PX;
   const along = (y: number): DOMPoint[] => [new DOMPoint(lane, y), new DOMPoint(lane, to.y), new DOMPoint(edge, to.y)];
-  if (!side) return [new DOMPoint(edge, from.y), ...along(from.y)];
+  if (!side) return routeOf([new DOMPoint(edge, from.y), ...along(from.y)]);
   if (neighbour) {
     const y = Math.max(card.top + CORNER_PX, Math.min(to.y, card.bottom - CORNER_PX));
-    return [new DOMPoint(isRight ? card.left : card.right, y), ...along(y)];
-  }
-  if (from.isInStack) {
-    const x = side.left - STACK_LANE_PX;
-    return [new DOMPoint(card.left, from.y), new DOMPoint(x, from.y), new DOMPoint(x, to.y), new DOMPoint(edge, to.y)];
+    return routeOf([new DOMPoint(isRight ? card.left : card.right, y), ...along(y)]);
   }
   const [x, isAbove] = [card.left + card.width / 2, side.top < brokers.top];
   const [start, end] = isAbove ? [side.bottom, brokers.top] : [side.top, brokers.bottom];
-  return [new DOMPoint(x, start), new DOMPoint(x, (start + end) / 2), ...along((start + end) / 2)];
+  const [gap, stackLane] = [(start + end) / 2, side.left - STACK_LANE_PX];
+  const lead = [new DOMPoint(card.left, from.y), new DOMPoint(stackLane, from.y), new DOMPoint(stackLane, gap)];
+  return from.isInStack
+    ? routeOf(along(gap), lead)
+    : routeOf([new DOMPoint(x, start), new DOMPoint(x, gap), ...along(gap)]);
 }
 
 const distance = (one: DOMPoint, other: DOMPoint): number => Math.hypot(one.x - other.x, one.y - other.y);

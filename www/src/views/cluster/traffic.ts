@@ -48,22 +48,22 @@ export function moveTraffic(root: ParentNode, { messages = [], wait, ms }: Phase
   const sides = [...root.querySelectorAll(".side")].map((side) => side.getBoundingClientRect());
   const [paths, labels] = [layer.querySelectorAll(".path path"), layer.querySelectorAll(".moving")];
   // All positions are read before the first path changes.
-  const ways = messages.map((message, index) => {
+  const routes = messages.map((message, index) => {
     const [from, to] = [message.from, message.to].map((name) => endOf(root, name, message));
     const size = labels[index]?.getBoundingClientRect();
-    return from && to && size && { points: route(from, to, brokers, sides), size };
+    return from && to && size && { ...route(from, to, brokers, sides), size };
   });
   return messages.flatMap((message, index) => {
-    const [way, label] = [ways[index], labels[index]];
-    if (!way || !label) return [];
-    const { points, size } = way;
-    paths[index]?.setAttribute("d", arrow(points.map(({ x, y }) => new DOMPoint(x - origin.x, y - origin.y))));
+    const [found, label] = [routes[index], labels[index]];
+    if (!found || !label) return [];
+    const { line, way, size } = found;
+    paths[index]?.setAttribute("d", arrow(line.map(({ x, y }) => new DOMPoint(x - origin.x, y - origin.y))));
     // A lost message ends before its last turn.
-    const stops = travel(points, size).slice(0, message.isLost ? -1 : undefined);
+    const stops = travel(way, size).slice(0, message.isLost ? -1 : undefined);
     const part = (fails(message) ? TRAVEL.failed : TRAVEL.usual) / (stops.at(-1)?.share || 1);
     const frames = stops.map(({ point, share }) => ({
       opacity: 1,
-      translate: `${point.x - origin.x - size.width / 2}px ${point.y - origin.y - size.height / 2}px`,
+      translate: `${Math.max(0, point.x - origin.x - size.width / 2)}px ${point.y - origin.y - size.height / 2}px`,
       offset: share * part,
     }));
     return label.animate([...frames, { ...frames.at(-1), offset: 1 }], timing);

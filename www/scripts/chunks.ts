@@ -1,11 +1,15 @@
-// Puts the playground's modules into a few chunks. One for each set of importers would take 35 requests.
+// Puts the modules of a lesson and of the playground into a few chunks. One for each set of importers would take 35 requests.
 import { join } from "node:path";
-import { type Rolldown, normalizePath } from "vite";
+import { type Plugin, type Rolldown, normalizePath } from "vite";
 
 const idOf = (path: string): string => normalizePath(join(import.meta.dirname, "..", path));
 
 const ENGINE = ["src/captions.ts", "pkg/steplog.js"];
+const LESSON = "src/lab/lesson.ts";
 const SHARES = "src/views/cluster/shares.ts";
+
+/** The files that step-lab.js needs for a lesson. */
+export const LESSON_CHUNKS = /^(core|lesson|rolldown-runtime)-[\w-]{8}\.js$/;
 
 /** What a playground imports on demand before it opens. */
 export const PLAYGROUND_MODULES = ["src/playground/playground.ts", "src/playground/console.ts", SHARES, ...ENGINE].map(
@@ -14,6 +18,7 @@ export const PLAYGROUND_MODULES = ["src/playground/playground.ts", "src/playgrou
 
 /** What a page may load without a playground. A module goes into the chunk of the first that imports it. */
 const PARTS = {
+  lesson: [LESSON],
   blocks: ["src/prose/shell-controls.ts", "src/prose/java-controls.ts", "src/prose/page-facts.ts"],
   shares: [SHARES],
   frames: ["src/views/sequence/sequence-view.ts"],
@@ -34,10 +39,19 @@ function withImports(ids: string[], context: Rolldown.ChunkingContext): Set<stri
 function chunkNames(context: Rolldown.ChunkingContext): Map<string, string> {
   const parts = Object.entries(PARTS).map(([name, paths]) => ({ name, ids: withImports(paths.map(idOf), context) }));
   const nameOf = (id: string): string => parts.find(({ ids }) => ids.has(id))?.name ?? "playground";
-  return new Map([...withImports(PLAYGROUND_MODULES, context)].map((id) => [id, nameOf(id)]));
+  return new Map([...withImports([idOf(LESSON), ...PLAYGROUND_MODULES], context)].map((id) => [id, nameOf(id)]));
 }
 
-export function playgroundChunks(): Rolldown.CodeSplittingGroup {
+export function onDemandChunks(): Rolldown.CodeSplittingGroup {
   let names: Map<string, string> | undefined;
   return { name: (id, context) => (names ??= chunkNames(context)).get(id), includeDependenciesRecursively: false };
 }
+
+/** Most chunks import the bundler's helpers. The first one to load would wait a round trip for them. */
+export const earlyRuntime: Plugin = {
+  name: "early-runtime",
+  renderChunk(code, { isEntry }, _, { chunks }) {
+    const runtime = Object.values(chunks).find(({ name }) => name === "rolldown-runtime");
+    return isEntry && runtime ? `import "./${runtime.fileName}";${code}` : null;
+  },
+};
