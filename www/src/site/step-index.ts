@@ -25,7 +25,7 @@ import { indexStyles, windowWide } from "./step-index.css.js";
 const FEATURED = "acks-and-failover";
 const FIRST_FRAMES_MS = 200;
 /** A playground does not start while it is off screen, or its download hangs. */
-const PLAYGROUND_WAIT_MS = 5000;
+const PLAYGROUND_WAIT_MS = 8000;
 
 @customElement("step-index")
 export class StepIndex extends LitElement {
