@@ -55,10 +55,13 @@ export function otherBrowsers() {
     apt("Firefox and WebKitGTK", ["firefox-esr", "webkit2gtk-driver", "xvfb"], elsewhere);
 }
 
+/** Pinned, because a newer release can need crates that a registry's mirror lacks. */
+const WASM_PACK = "0.15.1";
+
 /** wasm-pack and the test runner that it calls. Optimizing them would take longer than it saves. */
 export function wasmPack() {
   const cargo = "cargo install --debug --config profile.dev.debug=false --target-dir target/tools".split(" ");
-  if (!version("wasm-pack")) install("wasm-pack", ...cargo, "wasm-pack", "--locked");
+  if (!version("wasm-pack")) install("wasm-pack", ...cargo, `wasm-pack@${WASM_PACK}`, "--locked");
   // wasm-pack looks for the runner beside `wasm-bindgen`.
   const binaries = ["--bin", "wasm-bindgen", "--bin", "wasm-bindgen-test-runner"];
   if (!version("wasm-bindgen")?.includes(WASM_BINDGEN))
