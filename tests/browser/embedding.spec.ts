@@ -9,7 +9,9 @@ test("every view works under the CSP, a sub-path and a versioned URL, and loads 
   await expect(page.locator(".lab")).toHaveCSS("display", "flex");
   expect(requests.filter((url) => /\.(js|wasm)\b/.test(url)).map((url) => /\/(\w+)[^/]*$/.exec(url)?.[1])).toEqual([
     "step",
+    "rolldown",
     "core",
+    "lesson",
   ]);
   await page.getByRole("tab", { name: "Sequence" }).click();
   await expect(page.locator("step-sequence svg").first()).toBeVisible();
