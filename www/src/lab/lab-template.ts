@@ -4,7 +4,6 @@ import { html, nothing, type TemplateResult } from "lit";
 
 import { clientLabels } from "../client-labels.js";
 import type { Tab } from "../engine/index.js";
-import { clusterMessages } from "../messages/cluster.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { chartView } from "../views/chart/chart-view.js";
@@ -82,12 +81,10 @@ export function view(
   const { session, state } = player.run;
   const { lesson, timeline, position, step } = state;
   const drawing = player.drawing(space);
-  const labelOf = clientLabels(lesson.clients, language);
   switch (tab) {
     case "cluster": {
-      const { cells, details } = lesson;
       const action = player.playback.playing ? undefined : actionOf(player.nextStep, lesson, language);
-      return clusterView({ ...drawing, cells, details, action, laterScenes, text: clusterMessages[language], labelOf });
+      return clusterView({ ...drawing, action, laterScenes }, lesson, language);
     }
     case "output": {
       const previousUs = step === undefined ? position.us - 1 : (timeline.steps[step - 1]?.us ?? Infinity);
@@ -95,7 +92,7 @@ export function view(
         drawing.scene,
         { sinceUs: previousUs, lines: player.step?.lines },
         labMessages[language],
-        labelOf,
+        clientLabels(lesson.clients, language),
       );
     }
     case "chart":

@@ -2,9 +2,7 @@
 
 import { html, type TemplateResult } from "lit";
 
-import { clientLabels } from "../client-labels.js";
 import type { Shot } from "../engine/index.js";
-import { clusterMessages } from "../messages/cluster.js";
 import type { Language } from "../messages/language.js";
 import { clusterView } from "../views/cluster/cluster-view.js";
 import { partitionNames } from "../views/cluster/labels.js";
@@ -35,10 +33,8 @@ export function samplesOf(player: Player, space: Space, language: Language): Sam
   const { state } = player.run;
   const { storyboard, timeline } = state;
   if (!storyboard) return undefined;
-  const { cells, details, clients } = state.lesson;
-  const common = { cells, details, text: clusterMessages[language], labelOf: clientLabels(clients, language) };
   const picture = (shot: Shot): TemplateResult =>
-    clusterView({ ...player.drawing(space, shot), ...common, program: [], isSample: true });
+    clusterView({ ...player.drawing(space, shot), program: [], isSample: true }, state.lesson, language);
   const rows = (index: number): TemplateResult[] => {
     const scene = storyboard[Math.max(0, index)]?.shots.at(-1)?.scene;
     if (!scene) return [];

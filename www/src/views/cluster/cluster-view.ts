@@ -3,9 +3,10 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { LabelOf } from "../../client-labels.js";
+import { clientLabels, type LabelOf } from "../../client-labels.js";
 import type { ClientView, LessonInfo, Scene } from "../../engine/index.js";
-import type { ClusterMessages } from "../../messages/cluster.js";
+import { clusterMessages, type ClusterMessages } from "../../messages/cluster.js";
+import type { Language } from "../../messages/language.js";
 import { brokers } from "./brokers.js";
 import type { Card } from "./card.js";
 import { excerpt, excerptHeight } from "./excerpt.js";
@@ -43,7 +44,13 @@ export interface Picture {
   };
 }
 
-export function clusterView(picture: Picture): TemplateResult {
+export function clusterView(
+  drawing: Omit<Picture, "cells" | "details" | "text" | "labelOf">,
+  { cells, details, clients }: LessonInfo,
+  language: Language,
+): TemplateResult {
+  const labelOf = clientLabels(clients, language);
+  const picture: Picture = { ...drawing, cells, details, text: clusterMessages[language], labelOf };
   const { layout, text } = picture;
   const { cards, compact } = layout;
   const [hasLeft, hasRight] = [cards.producers.length > 0, cards.consumers.length > 0 || cards.hasDatabase];
