@@ -230,6 +230,7 @@ for (const viewport of [COLUMN, PHONE])
             const one = label.getBoundingClientRect();
             moved++;
             if (one.left < lab.getBoundingClientRect().left) covered.add("the edge of the lab");
+            for (const chip of label.children) if (chip.scrollWidth > chip.clientWidth) covered.add("its own label");
             for (const text of texts) {
               const { left, right, top, bottom } = text.getBoundingClientRect();
               const overlap = [
@@ -249,6 +250,34 @@ for (const viewport of [COLUMN, PHONE])
       });
       expect(seen).toEqual({ covered: [], shrunk: [], hasMoved: true });
     });
+
+for (const [change, name, attribute, value] of [
+  ["another lesson opens", LESSON, "experiment", "poison-record"],
+  ["a knob changes", "poison-record", "", ""],
+] as const)
+  test(`when ${change}, the cards appear in their places`, async ({ lab }) => {
+    await lab.open(name, 'step="last"');
+    await expect(lab.element.locator(".cluster[aria-busy]")).toHaveCount(0);
+    const layouts = await lab.element.evaluate(
+      async (lab, [attribute, value]) => {
+        const root = lab.shadowRoot as ShadowRoot;
+        const changed = Promise.withResolvers();
+        for (const type of ["step-ready", "step-change"]) lab.addEventListener(type, changed.resolve);
+        if (attribute) lab.setAttribute(attribute, value);
+        else root.querySelector<HTMLElement>(".onward")?.click();
+        await changed.promise;
+        const layouts = new Set<string>();
+        for (let frames = 0; frames < 10; frames += root.querySelector(".cluster[aria-busy]") ? 0 : 1) {
+          await new Promise(requestAnimationFrame);
+          if (!root.querySelector(".cluster")?.checkVisibility({ opacityProperty: true })) continue;
+          layouts.add([...root.querySelectorAll(".card")].map((card) => card.getBoundingClientRect().bottom).join());
+        }
+        return [...layouts];
+      },
+      [attribute, value] as const,
+    );
+    expect(layouts).toHaveLength(1);
+  });
 
 test("a caption appears only with its result, and until then the lab says what is being done", async ({ lab }) => {
   await lab.open(LESSON, 'step="2"');

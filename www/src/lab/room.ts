@@ -34,6 +34,8 @@ export class Room implements ReactiveController {
   readonly #lessonFit = new Memo<{ tight: Side[] }>();
   #observer: ResizeObserver | undefined;
   #measured: unknown;
+  /** The picture, once its first layout is complete. */
+  #shown: Element | undefined;
   /** No sample is measured before the next frame. */
   #isPaused = false;
 
@@ -72,6 +74,7 @@ export class Room implements ReactiveController {
   measure(state: unknown, ...period: unknown[]): void {
     const [cluster, brokers] = this.#picture ?? [];
     if (!cluster || !brokers) return;
+    this.#shown = cluster;
     // Below the brokers, a card that shrinks moves no log, and room is short.
     this.#kept.keep(cluster, isStacked(brokers) ? ".producer" : ".client", period);
     cluster.style.removeProperty("--top");
@@ -79,7 +82,7 @@ export class Room implements ReactiveController {
   }
 
   /** As `measure`, at a step. The picture gets the room that the longest caption leaves, and one place in it. */
-  measureLesson(samples: Samples): void {
+  measureLesson(samples: Samples, isPlaying: boolean): void {
     const [cluster, brokers] = this.#picture ?? [];
     const lab = cluster?.closest(".lab");
     // On paper the picture decides the height.
@@ -97,9 +100,10 @@ export class Room implements ReactiveController {
     const height = Math.round(heightOf(cluster) + (hasCaption ? rows - rowsMax : 0)) - PADDING;
     const fit = this.#lessonFit.of([...samples.inputs, cluster.offsetWidth, height], () => ({ tight: [] }));
     const isSettled = fit === this.#measured && brokers.clientWidth >= this.space.width;
-    // Rendering another picture is a long task already. Stacked cards cannot wait, since they move the logs.
-    if (!isSettled && !isStacked(brokers)) this.#pause(cluster);
-    if (isSettled && !this.#reserve(cluster, brokers, samples)) return placeLines(cluster);
+    // A first render is a long task already. Stacked cards cannot wait, since they move the logs.
+    const canWait = cluster !== this.#shown && !isPlaying && !isStacked(brokers);
+    if (!isSettled && canWait) this.#pause(cluster);
+    if (isSettled && !this.#reserve(cluster, samples, canWait)) return placeLines(cluster);
     const [estimate = 0, drawing = 0, legend = 0] = [".space", ".drawing", ".legend"].map((part) =>
       heightOf(cluster.querySelector(part)),
     );
@@ -117,18 +121,20 @@ export class Room implements ReactiveController {
     if (tight.length > fit.tight.length) [fit.tight, this.#measured] = [tight, undefined];
     this.#fit(fit, cluster, brokers, height - legend, fit.tight);
     if (!isSettled) this.#host.requestUpdate();
+    if (!this.#host.isUpdatePending) this.#shown = cluster;
   }
 
   /** Measuring a lesson takes tens of milliseconds. Returns false while some of that is left for a later render. */
-  #reserve(cluster: Element, brokers: Element, samples: Samples): boolean {
-    const budgetMs = isStacked(brokers) ? Infinity : MEASURING_SLICE_MS;
-    if (!this.#isPaused && this.#reserved.measure(cluster, samples, budgetMs)) this.#pause(cluster);
+  #reserve(cluster: Element, samples: Samples, canWait: boolean): boolean {
+    if (!canWait) this.#reserved.measure(cluster, samples);
+    else if (!this.#isPaused && this.#reserved.measure(cluster, samples, MEASURING_SLICE_MS)) this.#pause(cluster);
     return this.#reserved.apply(cluster, samples);
   }
 
   #pause(cluster: Element): void {
     if (this.#isPaused) return;
     [this.#isPaused, cluster.ariaBusy] = [true, "true"];
+    cluster.toggleAttribute("data-replaces-picture", this.#host.querySelector(":scope > .picture") !== null);
     void new Promise(requestAnimationFrame).then(nextTask).then(() => {
       [this.#isPaused, cluster.ariaBusy] = [false, null];
       this.#host.requestUpdate();

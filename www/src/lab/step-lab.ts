@@ -471,7 +471,7 @@ export class StepLab extends LitElement implements StepLabElement {
     if (!player || this.playground) return;
     const [before, now, { isAtStart }] = [this.#shown, player.run.state, player];
     const samples = lessons.samplesOf(player, this.#room.space, this.#language);
-    if (samples) this.#room.measureLesson(samples);
+    if (samples) this.#room.measureLesson(samples, player.playback.phase !== undefined);
     else this.#room.measure(now, now.lesson);
     this.#shown = { state: now, isAtStart };
     const needsEngine = !player.run.session && (this.#room.split || !player.canDraw(player.view));

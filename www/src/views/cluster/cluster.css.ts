@@ -17,6 +17,12 @@ const cardStyles = css`
     outline-offset: -2px;
     font-size: 13px;
   }
+  /* Its cards are not in place yet. After the book's static picture, hiding them would flicker. */
+  @media screen {
+    .cluster[aria-busy]:not([data-replaces-picture]) {
+      opacity: 0;
+    }
+  }
   .cluster p {
     margin: 0;
   }

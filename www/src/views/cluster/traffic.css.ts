@@ -115,12 +115,14 @@ export const trafficStyles = css`
     font-weight: 700;
   }
   @container lab (max-width: 560px) {
-    /* The lane beside the brokers has room for one short record. */
+    /* The lane beside the brokers has room for one short label. The line below the picture has all of them. */
     .moving .chip {
       min-width: 18px;
-      max-width: 30px;
       font-size: 11px;
       line-height: 16px;
+    }
+    .moving .chip.wide {
+      font-size: 0;
     }
     .moving .chip + * {
       display: none;

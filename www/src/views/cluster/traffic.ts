@@ -3,16 +3,18 @@
 import { html, nothing, type TemplateResult } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 
-import type { CellText, ShotMessage } from "../../engine/index.js";
+import type { CellText, RecordView, ShotMessage } from "../../engine/index.js";
 import { fails, type Phase } from "../../lab/step-animation.js";
 import { fillGauge } from "./gauge.js";
 import { keyClass } from "./keys.js";
-import { shortLabel } from "./labels.js";
+import { columnsOf, shortLabel } from "./labels.js";
 import { route, travel, type End } from "./routes.js";
 import { shape, shapesIn } from "./shapes.js";
 
 /** Of its phase, a message travels for this part, and then stays to be seen. */
 const TRAVEL = { usual: 0.85, failed: 0.45 };
+/** Of a label that fits the lane beside the brokers on a phone. */
+const LANE_COLUMNS = 3;
 
 /** The classes that give a message its colour. */
 export function messageClass(message: ShotMessage): string {
@@ -21,16 +23,18 @@ export function messageClass(message: ShotMessage): string {
 
 export function traffic(phase: Phase | undefined, cells: CellText, keys: string[]): unknown {
   if (!phase) return nothing;
+  const chip = (record: RecordView): TemplateResult => {
+    const text = shortLabel(record, cells);
+    const width = columnsOf(text) > LANE_COLUMNS ? "wide" : "";
+    return html`<span class="chip ${keyClass(record, { keys })} ${width}">${text}</span>`;
+  };
   const label = (message: ShotMessage): TemplateResult => {
     // The response to a Produce request acknowledges its records, and does not carry them.
     const carried = fails(message) || (message.isResponse && message.api === "Produce") ? [] : message.records;
     const symbol = fails(message) ? "✕" : message.isResponse && !message.isBackground ? "✓" : "";
     const more = message.moreRecords > 0 ? html`<span>+${message.moreRecords}</span>` : nothing;
     return html`<svg class="path ${messageClass(message)}"><path /></svg>
-      <p class="moving ${messageClass(message)}">
-        ${carried.map((record) => html`<span class="chip ${keyClass(record, { keys })}">${shortLabel(record, cells)}</span>`)}
-        ${carried.length > 0 ? more : symbol}
-      </p>`;
+      <p class="moving ${messageClass(message)}">${carried.map(chip)} ${carried.length > 0 ? more : symbol}</p>`;
   };
   const content = html`<div class="traffic" aria-hidden="true">${phase.messages?.map(label)}</div>`;
   return keyed(phase, content);
