@@ -223,9 +223,12 @@ pub fn list_command(
     lang: &str,
     is_terminal: bool,
 ) -> Result<Ts<CommandOutput>> {
-    let sources = LazyCell::new(|| serde_wasm_bindgen::from_value(prepare_compiler.call0(&JsValue::NULL)?));
+    let sources = LazyCell::new(|| -> std::result::Result<BuiltInSources, Message> {
+        let sources = prepare_compiler.call0(&JsValue::NULL).map_err(thrown_message).map_err(Message::verbatim)?;
+        Ts::new_unchecked(sources).to_rust().map_err(Message::verbatim)
+    });
     let compile = &|name: &str| {
-        let BuiltInSources(experiments) = sources.as_ref().map_err(Message::verbatim)?;
+        let BuiltInSources(experiments) = sources.as_ref().map_err(Message::clone)?;
         Catalog { experiments }.lesson(name)
     };
     let summaries = postcard::from_bytes(summaries).map_err(Message::verbatim)?;
@@ -253,8 +256,12 @@ pub fn new_command(
     let lesson = NewLesson { name, from, language, template, schema, catalog, program: "npx steplog" };
     output_to_js(lesson.write(&|path, text| {
         let existing = create.call2(&JsValue::NULL, &JsValue::from(path), &JsValue::from(text));
-        existing.map(|text| text.as_string()).map_err(|error| error.unchecked_into::<js_sys::Error>().message().into())
+        existing.map(|text| text.as_string()).map_err(thrown_message)
     }))
+}
+
+fn thrown_message(error: JsValue) -> String {
+    error.unchecked_into::<js_sys::Error>().message().into()
 }
 
 fn language(tag: &str) -> Language {

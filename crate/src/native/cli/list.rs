@@ -31,15 +31,18 @@ pub fn execute(Arguments { words, knobs, lang, json }: Arguments) -> Result<(), 
     let is_file = is_path(&query, experiment::file_at(&query).exists());
     let is_one = !knobs.is_empty() || is_file || experiment::names().any(|name| name == query);
     let catalog = experiment::built_in();
-    let summaries = catalog.summaries().map_err(|error| wrong(error.to_message()))?;
-    let listing = Listing { summaries, compile: &|name| catalog.lesson(name), words_file: WORDS_FILE, language: lang };
+    let compile = &|name: &str| catalog.lesson(name);
+    let listing = || match catalog.summaries() {
+        Ok(summaries) => Ok(Listing { summaries, compile, words_file: WORDS_FILE, language: lang }),
+        Err(error) => Err(wrong(error.to_message())),
+    };
     let lesson = is_one.then(|| experiment::load(&query, &[], lang)).transpose().map_err(wrong)?;
     let chosen = lesson.as_ref().map(|lesson| knobs.choose(lesson).map(|variant| (lesson, &variant.experiment)));
     let text = match (chosen.transpose().map_err(wrong)?, json) {
-        (Some(entry), false) => return print_output(listing.one(entry)),
-        (None, false) => return print_output(listing.matches(&query, std::io::stdout().is_terminal())),
+        (Some(entry), false) => return print_output(listing()?.one(entry)),
+        (None, false) => return print_output(listing()?.matches(&query, std::io::stdout().is_terminal())),
         (Some(entry), true) => json_text(&[entry]),
-        (None, true) => json_text(&default_entries(&listing.lessons(&query).map_err(wrong)?).map_err(wrong)?),
+        (None, true) => json_text(&default_entries(&listing()?.lessons(&query).map_err(wrong)?).map_err(wrong)?),
     };
     print(&text);
     Ok(())
