@@ -4,10 +4,14 @@
 
 use std::cmp::Ordering;
 use std::ops::Range;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 const CHUNK_ITEMS_MAX: usize = 64;
 /// More than any index in a chunk.
 const CHUNK_STRIDE: usize = 2 * CHUNK_ITEMS_MAX;
+/// With fewer items, the comparisons for wrong hints cost more than the right ones save.
+const HINTED_ITEMS_MIN: usize = 256;
+const HINT_RADIUS: usize = 3;
 
 /// A chunk's index and an index in it, as one ordered number. Only the last chunk's end is a position.
 #[derive(Clone, Copy, Default, PartialEq, PartialOrd)]
@@ -27,11 +31,17 @@ pub struct Chunks<T> {
     /// None is empty.
     chunks: Vec<Vec<T>>,
     len: usize,
+    /// The position at which the last search ended. The next one often ends near it. Any value is safe.
+    hint: AtomicUsize,
 }
 
 impl<T> Chunks<T> {
     pub const fn new() -> Self {
-        Chunks { chunks: Vec::new(), len: 0 }
+        Chunks::of(Vec::new(), 0)
+    }
+
+    const fn of(chunks: Vec<Vec<T>>, len: usize) -> Self {
+        Chunks { chunks, len, hint: AtomicUsize::new(0) }
     }
 
     pub fn len(&self) -> usize {
@@ -76,9 +86,34 @@ impl<T> Chunks<T> {
     #[inline(never)]
     pub fn search<Q: ?Sized>(&self, key: &Q, compare: fn(&T, &Q) -> Ordering) -> Result<Position, Position> {
         let Some((_, others)) = self.chunks.split_last() else { return Err(Position(0)) };
-        let (Ok(chunk) | Err(chunk)) = bisect(others, |items| compare(&items[items.len() - 1], key));
-        let position = |index| Position::new(chunk, index);
-        bisect(&self.chunks[chunk], |item| compare(item, key)).map(position).map_err(position)
+        let found = if self.len >= HINTED_ITEMS_MIN
+            && let Some(found) = self.search_near_hint(key, compare)
+        {
+            found
+        } else {
+            let (Ok(chunk) | Err(chunk)) = bisect(others, |items| compare(&items[items.len() - 1], key));
+            let position = |index| Position::new(chunk, index);
+            bisect(&self.chunks[chunk], |item| compare(item, key)).map(position).map_err(position)
+        };
+        let (Ok(at) | Err(at)) = found;
+        self.hint.store(at.0, Relaxed);
+        found
+    }
+
+    #[inline(always)]
+    fn search_near_hint<Q: ?Sized>(
+        &self,
+        key: &Q,
+        compare: fn(&T, &Q) -> Ordering,
+    ) -> Option<Result<Position, Position>> {
+        let (chunk, index) = Position(self.hint.load(Relaxed)).parts();
+        let (items, start) = (self.chunks.get(chunk)?, index.saturating_sub(HINT_RADIUS));
+        let near = items.get(start..items.len().min(index + HINT_RADIUS + 1))?;
+        match bisect(near, |item| compare(item, key)) {
+            Ok(index) => Some(Ok(Position::new(chunk, start + index))),
+            Err(index) if index == 0 || index == near.len() => None,
+            Err(index) => Some(Err(Position::new(chunk, start + index))),
+        }
     }
 
     #[inline(never)]
@@ -158,7 +193,7 @@ impl<T> Chunks<T> {
         }
         let len = chunks.iter().map(Vec::len).sum();
         self.len -= len;
-        Chunks { chunks, len }
+        Chunks::of(chunks, len)
     }
 
     pub fn iter(&self) -> Iter<'_, T> {
@@ -204,7 +239,7 @@ fn bisect<T>(items: &[T], compare: impl Fn(&T) -> Ordering) -> Result<usize, usi
 impl<T: Clone> Clone for Chunks<T> {
     #[inline(never)]
     fn clone(&self) -> Self {
-        Chunks { chunks: self.chunks.clone(), len: self.len }
+        Chunks::of(self.chunks.clone(), self.len)
     }
 }
 

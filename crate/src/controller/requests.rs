@@ -48,7 +48,9 @@ impl Controller {
                 request.serve(|body| self.replication().assign_replicas_to_dirs(body, records))
             }
             ApiKey::CONTROLLER_REGISTRATION => request.serve(|body| register_controller(body, records)),
-            ApiKey::CREATE_TOPICS => request.serve(|body| collect_records(records, self.topics().create(body))),
+            ApiKey::CREATE_TOPICS => {
+                request.serve(|body| collect_records(records, self.topics().create(body, request.version())))
+            }
             ApiKey::DELETE_TOPICS => {
                 request.serve(|body| collect_records(records, self.topics().delete(body, request.version())))
             }

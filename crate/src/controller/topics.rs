@@ -22,6 +22,8 @@ const TOPIC_NAME_LENGTH_MAX: usize = 249;
 pub(super) const ALL_FENCED: &str = "All brokers are currently fenced or in controlled shutdown.";
 /// A request for more partitions than this is refused as a whole (`MAX_PARTITIONS_PER_BATCH`).
 const PARTITIONS_PER_REQUEST_MAX: i64 = 10_000;
+/// Of the response.
+const FIRST_VERSION_WITH_CONFIGS: i16 = 5;
 
 /// A topic's error code and Kafka's message.
 pub(super) type Refusal = (ErrorCode, String);
@@ -52,7 +54,11 @@ pub struct TopicControl<'a> {
 
 impl TopicControl<'_> {
     /// Returns the response and the records to commit before it.
-    pub fn create(&mut self, request: &CreateTopicsRequest) -> (CreateTopicsResponse, Vec<MetadataRecord>) {
+    pub fn create(
+        &mut self,
+        request: &CreateTopicsRequest,
+        version: i16,
+    ) -> (CreateTopicsResponse, Vec<MetadataRecord>) {
         let mut records = Vec::new();
         let too_many = self.too_many_partitions(request);
         let mut limit = ReplicaLimit::new(self.image, self.config);
@@ -65,7 +71,7 @@ impl TopicControl<'_> {
             }
             let created = match &too_many {
                 Some(refusal) => Err(refusal.clone()),
-                None => self.create_topic(topic, &mut limit, &mut default_configs),
+                None => self.create_topic(topic, version, &mut limit, &mut default_configs),
             };
             topics.push(match created {
                 Ok((result, more)) => {
@@ -103,6 +109,7 @@ impl TopicControl<'_> {
     fn create_topic(
         &mut self,
         topic: &CreatableTopic,
+        version: i16,
         limit: &mut ReplicaLimit,
         default_configs: &mut Option<Vec<CreatableTopicConfigs>>,
     ) -> Result<(CreatableTopicResult, Vec<MetadataRecord>), Refusal> {
@@ -118,6 +125,7 @@ impl TopicControl<'_> {
         let topic_id = self.random_topic_id();
         let replication_factor = assignments.first().map_or(-1, |replicas| replicas.len() as i16);
         let described = match configs.is_empty() {
+            _ if version < FIRST_VERSION_WITH_CONFIGS => Vec::new(),
             true => default_configs.get_or_insert_with(|| self.described_configs(&configs)).clone(),
             false => self.described_configs(&configs),
         };

@@ -118,7 +118,8 @@ impl Segment {
     }
 
     fn new(directory: &str, base_offset: i64, stage: &str, config: &LogConfig, log: FileId, now_ms: i64) -> Segment {
-        let index = |suffix| segment_file(directory, base_offset, suffix) + stage;
+        let stem = segment_file(directory, base_offset, "");
+        let index = |suffix| [stem.as_str(), suffix, stage].concat();
         Segment {
             base_offset,
             log,
