@@ -261,11 +261,11 @@ for (const [change, name, attribute, value] of [
     const layouts = await lab.element.evaluate(
       async (lab, [attribute, value]) => {
         const root = lab.shadowRoot as ShadowRoot;
-        const changed = Promise.withResolvers();
-        for (const type of ["step-ready", "step-change"]) lab.addEventListener(type, changed.resolve);
-        if (attribute) lab.setAttribute(attribute, value);
-        else root.querySelector<HTMLElement>(".onward")?.click();
-        await changed.promise;
+        await new Promise((resolve) => {
+          for (const type of ["step-ready", "step-change"]) lab.addEventListener(type, resolve);
+          if (attribute) lab.setAttribute(attribute, value);
+          else root.querySelector<HTMLElement>(".onward")?.click();
+        });
         const layouts = new Set<string>();
         for (let frames = 0; frames < 10; frames += root.querySelector(".cluster[aria-busy]") ? 0 : 1) {
           await new Promise(requestAnimationFrame);
