@@ -21,7 +21,9 @@ export interface Servers {
 
 /** A test that uses the page fails if the page logs an error or a request fails. */
 export const test = base.extend<{ servers: Servers }>({
-  page: async ({ page }, use) => {
+  page: async ({ page, servers }, use) => {
+    // An idle page prefetches, so its servers must outlive the check below.
+    void servers;
     const errors: string[] = [];
     page.on("console", (message) => {
       const { url } = message.location();
