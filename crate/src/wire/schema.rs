@@ -131,6 +131,16 @@ pub struct Table {
     pub fields: &'static [Field],
 }
 
+impl Table {
+    /// Whether the name of a field matches, at any depth and in any version.
+    pub(crate) fn has_field(&self, matches: fn(&str) -> bool) -> bool {
+        self.fields.iter().any(|field| match field.ty {
+            Type::Struct(table) | Type::Array(&Type::Struct(table)) if table.has_field(matches) => true,
+            _ => matches(field.name),
+        })
+    }
+}
+
 /// The kind of a message, with its API key or record type.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {

@@ -5,8 +5,9 @@ use crate::experiment::ClientKind;
 use crate::node::{ConnId, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::messages::offset_commit::OffsetCommitRequest;
+use crate::wire::schema::Kind;
 use crate::wire::tree::{self, Label, Leaf};
-use crate::wire::{ApiKey, ErrorCode, RequestFrame};
+use crate::wire::{ApiKey, ErrorCode, RequestFrame, messages};
 
 /// For each kind. Further ones are shown as an earlier one, if possible one that has disconnected.
 const CLIENTS_MAX: usize = 32;
@@ -157,10 +158,15 @@ impl Clients {
 
     /// The client that sends a request of a group or a transaction. `None` for any other.
     pub fn sender_of(&mut self, conn: ConnId, request: &RequestFrame) -> Option<usize> {
+        // Some names have a prefix, such as `v3_and_below_`.
+        let names_sender = |field: &str| field.ends_with("transactional_id") || field.ends_with("member_id");
+        // The other requests can list thousands of topics.
+        if !messages::schema(Kind::Request(request.api_key().0))?.root.has_field(names_sender) {
+            return None;
+        }
         let (fields, _) = tree::request(request.bytes());
         let text = |name: &str| {
             fields.nodes.iter().find_map(|node| match (node.label, &node.value) {
-                // Some names have a prefix, such as `v3_and_below_`.
                 (Label::Field(field), Leaf::Text(text)) if field.ends_with(name) => Some(text.clone()),
                 _ => None,
             })

@@ -152,8 +152,6 @@ impl FrameObserver {
                 Some(client)
             }
             ApiKey::FETCH => fetch.as_deref().and_then(|fetch| self.on_fetch(conn, fetch)),
-            // These name no group or transaction, and can list thousands of topics.
-            ApiKey::METADATA | ApiKey::LIST_OFFSETS | ApiKey::CREATE_TOPICS | ApiKey::DELETE_TOPICS => None,
             _ => self.clients.sender_of(conn, &request),
         };
         if request.api_key() == ApiKey::OFFSET_COMMIT {
