@@ -12,7 +12,7 @@ use crate::ordered::BTreeMap;
 use crate::spelling::excerpt;
 
 const LINE_WIDTH: usize = 80;
-/// All but a few names fit, and so does the longest title beside them.
+/// All but a few names fit, and so does the longest title beside them. A longer name has its own line.
 const NAME_WIDTH: usize = 30;
 /// With more, the best match would scroll off the screen.
 const MATCHES_MAX: usize = 12;
@@ -113,7 +113,9 @@ impl Listing<'_> {
     /// The name and the title. Below the title, whether it is narrated, and its knobs.
     fn paragraph(&self, lesson: &Summary) -> String {
         let narrated = lesson.is_narrated().then(|| format!("[{}]", message!("list-narrated").text(self.language)));
-        let mut lines = vec![format!("{:NAME_WIDTH$}  {}", lesson.name, self.language.of(&lesson.title))];
+        let name = lesson.name.as_str();
+        let (above, beside) = if name.len() > NAME_WIDTH { (format!("{name}\n"), "") } else { (String::new(), name) };
+        let mut lines = vec![format!("{above}{beside:NAME_WIDTH$}  {}", self.language.of(&lesson.title))];
         for detail in narrated.into_iter().chain(lesson.knobs.iter().map(knob_text)) {
             let detail = format!("  {detail}");
             match lines.as_mut_slice() {
