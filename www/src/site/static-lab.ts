@@ -4,7 +4,7 @@ import { render } from "@lit-labs/ssr";
 import { collectResultSync } from "@lit-labs/ssr/lib/render-result.js";
 import { css, html, type CSSResultGroup, type TemplateResult } from "lit";
 
-import { openSession, type Scene } from "../engine/index.js";
+import { openSession, type Scene, type Shot } from "../engine/index.js";
 import { workUntil } from "../engine/scheduler.js";
 import { labStyles } from "../lab/lab-styles.js";
 import { labTemplate } from "../lab/lab-template.js";
@@ -126,7 +126,8 @@ export async function staticLab(
     const start = parseStep(step, text) ?? "first";
     player.holdsFirstStep = start === "first";
     await run.go(typeof start === "number" ? { step: start } : start);
-    const opening = pictures(player);
+    const shots = run.state.storyboard?.flatMap(({ shots }) => shots);
+    const opening = pictures(player, shots);
     await run.go("last");
     const end = pictures(player);
     const inLanguage = (language: Language): StaticLab => ({
@@ -162,9 +163,12 @@ async function openRun(
 /** A picture is inert, and these are a fourth of its size. Under Node, a link would name a file on the builder's disk. */
 const UNUSED_ATTRIBUTES = /\s((?<=<a\s)href|title|aria-(label|hidden)|data-(shape|part|record|place|hop))="[^"]*"/g;
 
-const producersOf = ({ clients }: Scene): string => JSON.stringify(clients.filter(({ role }) => role === "producer"));
+/** Cards that differ only in their digits have one height. */
+const producersOf = ({ clients }: Scene): string =>
+  JSON.stringify(clients.filter(({ role }) => role === "producer")).replace(/\d/g, "0");
 
-function pictures(player: Player): Record<Language, string> {
+/** They reserve the room that the live lab will reserve for `shots`. */
+function pictures(player: Player, shots?: Shot[]): Record<Language, string> {
   // The other views need script.
   if (!isSceneView(player.view) && !(player.view === "sequence" && player.run.state.sequence))
     player.chosenView = "cluster";
@@ -174,8 +178,7 @@ function pictures(player: Player): Record<Language, string> {
     const sequence = (language: Language): TemplateResult | undefined =>
       staticSequence(player, (SPACES[0][index] ?? space).width, language);
     // On a phone the producers are above the brokers.
-    const shots = index > 0 ? player.run.state.storyboard?.flatMap(({ shots }) => shots) : undefined;
-    const scenes = shots?.map((shot) => player.drawing(space, shot).scene);
+    const scenes = index > 0 ? shots?.map((shot) => player.drawing(space, shot).scene) : undefined;
     const laterScenes = scenes && [...new Map(scenes.map((scene) => [producersOf(scene), scene])).values()];
     const picture = (language: Language): string =>
       toHtml(labTemplate(player, { language, space, laterScenes, staticSequence: sequence(language) })).replace(
