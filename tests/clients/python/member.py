@@ -38,6 +38,7 @@ def kafka_python():
     from kafka.errors import KafkaConnectionError
 
     with KafkaConsumer(topic, bootstrap_servers=bootstrap, group_id=group, auto_offset_reset="earliest") as consumer:
+        consumer.partitions_for_topic(topic)  # See README.md.
         while not stopping.is_set():
             try:
                 print_values(consumer.poll(timeout_ms=500))

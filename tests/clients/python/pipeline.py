@@ -60,6 +60,7 @@ def kafka_python():
 
     producer = KafkaProducer(bootstrap_servers=bootstrap, transactional_id=transactional_id)
     with KafkaConsumer(source, **CONSUMER) as consumer:
+        consumer.partitions_for_topic(source)  # See README.md.
         serve(copy, producer)
 
 
