@@ -12,6 +12,8 @@ import type { Row } from "./table.ts";
 const SECOND_US = 1_000_000;
 const FRAME_US = 16_667;
 const SCENE = { columns: 12, chips: 6, topics: [] };
+/** The page draws more than 24 replicas as tiles. */
+const TILES = { ...SCENE, withoutCells: true };
 const ACTIONS = 1000;
 const NODES_MAX = 7;
 
@@ -57,7 +59,13 @@ function cpuSeconds(run: () => void): number {
 const percentile = (values: number[], share: number): number =>
   [...values].sort((a, b) => a - b)[Math.floor(share * (values.length - 1))] ?? NaN;
 
-async function longRun(name: string, preset: string, seconds: number, action?: Engine.UserAction): Promise<Row[]> {
+async function longRun(
+  name: string,
+  preset: string,
+  seconds: number,
+  scene = SCENE,
+  action?: Engine.UserAction,
+): Promise<Row[]> {
   const { session, runFor, megabytes } = await open(preset);
   if (action) session.apply(action);
   const cpu = cpuSeconds(() => {
@@ -71,12 +79,12 @@ async function longRun(name: string, preset: string, seconds: number, action?: E
     );
   const frames = sample(() => {
     runFor(FRAME_US);
-    session.scene(SCENE);
+    session.scene(scene);
   });
   const { rewindFromUs, endUs } = session.timeline();
   const seeks = sample((index) => {
     session.seek(rewindFromUs + (((index * 37) % 200) / 200) * (endUs - rewindFromUs));
-    session.scene(SCENE);
+    session.scene(scene);
   });
   return [
     { what: `${name}: memory`, ours: megabytes(), unit: "MB", most: 300 },
@@ -206,8 +214,8 @@ export async function playgroundRows({ timeScale }: { timeScale: number }): Prom
   const stream = { kind: "stream", client: "Producer", topic: "orders", perSecond: 5, keys: 5 } as const;
   return [
     ...(await longRun("default playground, 1 hour", "playground", 3600 * timeScale)),
-    ...(await longRun("with 5 records/s, 1 hour", "playground", 3600 * timeScale, stream)),
-    ...(await longRun("5 brokers, 30 partitions, 100 records/s, 10 min", "playground-large", 600 * timeScale)),
+    ...(await longRun("with 5 records/s, 1 hour", "playground", 3600 * timeScale, SCENE, stream)),
+    ...(await longRun("5 brokers, 30 partitions, 100 records/s, 10 min", "playground-large", 600 * timeScale, TILES)),
     ...(await manyActions()),
     ...(await javaRows(3600 * timeScale)),
     ...(await exerciseRows()),
