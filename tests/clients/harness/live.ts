@@ -50,6 +50,10 @@ export class LiveLab {
     return this.shows(".card.client.real", new RegExp(texts.map((text) => `(?=.*\\b${text}\\b)`).join(""), "i"));
   }
 
+  showsMemberOf(group: RegExp) {
+    return this.shows(".subscribers:has(.group .card.client.real) > .group > header h3", group);
+  }
+
   /** Waits until the picture has a symbol with this accessible name. */
   showsImage(name: string) {
     return eventually(async () => assert(await this.page.getByRole("img", { name }).count(), `no image "${name}"`));

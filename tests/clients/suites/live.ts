@@ -87,7 +87,7 @@ class Application {
     const member = new Program([...command, lab.address, "jobs", "workers"]);
     const states = ["acknowledged, delivery count 1", "archived, delivery count 1", "archived, delivery count 5"];
     for (const [offset, state] of states.entries()) await lab.showsImage(`offset ${offset}, ${state}`);
-    await lab.shows(".group:has(.card.client.real) > header h3", /workers/);
+    await lab.showsMemberOf(/workers/);
     await lab.showsCard("fetched 7");
     await member.stop("SIGKILL");
   }
@@ -112,7 +112,7 @@ class Application {
     const { lab, client } = this;
     const member = new Program([...client.command("member"), lab.address, "events", "readers", client.protocol]);
     await member.line(values.length - 1);
-    await lab.shows(".group:has(.card.client.real) > header h3", /readers/);
+    await lab.showsMemberOf(/readers/);
     await lab.showsCard(`fetched ${values.length}`, `events-0: ${committed}`);
     await member.stop();
     assert.deepEqual(member.lines, values);
