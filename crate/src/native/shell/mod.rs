@@ -224,7 +224,11 @@ impl<N: Node + 'static> Shell<N> {
                 () = self.changed.notified() => {}
                 () = timer => self.tick(),
                 // Yielding lets every task with a ready socket feed its input first.
-                () = tokio::task::yield_now(), if has_slices => self.slice(),
+                () = tokio::task::yield_now(), if has_slices => {
+                    self.slice();
+                    // Lets the runtime find the sockets that became ready during the slice.
+                    tokio::task::yield_now().await;
+                }
             }
         }
     }

@@ -183,6 +183,29 @@ fn ticks_come_when_they_are_due_and_a_slice_comes_after_waiting_inputs() {
 }
 
 #[test]
+fn bytes_that_arrive_during_a_slice_come_before_the_next_slice() {
+    let mut client = None;
+    let (_shell, inputs) = start(move |_, input, _| match input {
+        Input::Started => vec![listen()],
+        Input::Listening { address, .. } => {
+            client = Some(TcpStream::connect(("127.0.0.1", address.port)).unwrap());
+            vec![]
+        }
+        Input::Opened { .. } => vec![EffectKind::Slice(SliceToken(1))],
+        Input::Slice(SliceToken(1)) => {
+            client.as_mut().unwrap().write_all(b"x").unwrap();
+            // Loopback delivery is asynchronous on some systems.
+            std::thread::sleep(StdDuration::from_millis(100));
+            vec![EffectKind::Slice(SliceToken(2))]
+        }
+        _ => vec![],
+    });
+    while next(&inputs) != Input::Slice(SliceToken(1)) {}
+    assert!(matches!(next(&inputs), Input::Bytes { .. }));
+    assert_eq!(next(&inputs), Input::Slice(SliceToken(2)));
+}
+
+#[test]
 fn connect_failures_and_flush_results_are_reported() {
     let free = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
     let connect = |token, host: &str, port| EffectKind::Connect {
