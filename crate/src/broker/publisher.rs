@@ -15,8 +15,8 @@ use super::replica::PartitionKey;
 /// Each partition may create a few files, and must not delay heartbeats and requests for long. An internal topic of 50
 /// partitions fits in one slice.
 pub(crate) const PARTITIONS_PER_SLICE: usize = 64;
-/// While more than that remain, slices are shorter: a request may have to wait for several of them.
-const PARTITIONS_PER_SHORT_SLICE: usize = 16;
+/// For a larger change on a real disk, where a partition's files can take several milliseconds to create.
+const PARTITIONS_PER_SHORT_SLICE: usize = 4;
 
 /// Partitions whose metadata changes have not been applied yet.
 #[derive(Debug, Clone, Default)]
@@ -113,17 +113,19 @@ impl Broker {
             add_to.insert(*key);
             remove_from.remove(key);
         }
-        if !in_progress {
+        if in_progress {
+            return;
+        }
+        if changed.len() <= PARTITIONS_PER_SLICE {
+            self.publish_partitions(cx, changed.len());
+        } else {
             self.continue_publishing(cx);
         }
     }
 
     pub fn continue_publishing(&mut self, cx: &mut Context<'_>) {
-        let remaining = self.unpublished.removed.len() + self.unpublished.assigned.len();
-        self.publish_partitions(
-            cx,
-            if remaining > PARTITIONS_PER_SLICE { PARTITIONS_PER_SHORT_SLICE } else { remaining },
-        );
+        let count = if cx.disk.has_slow_flush() { PARTITIONS_PER_SHORT_SLICE } else { PARTITIONS_PER_SLICE };
+        self.publish_partitions(cx, count);
     }
 
     /// Applies the changes of at most `left` partitions.
