@@ -274,6 +274,9 @@ impl TopicControl<'_> {
         &self,
         topic: &CreatableTopic,
     ) -> Result<(BTreeMap<String, String>, Vec<MetadataRecord>), Refusal> {
+        if topic.configs.is_empty() {
+            return Ok(Default::default());
+        }
         let nulls = topic.configs.iter().filter(|config| config.value.is_none());
         let nulls: Vec<&str> = nulls.map(|config| config.name.as_str()).collect();
         if !nulls.is_empty() {

@@ -4,7 +4,7 @@
 //! [`MemoryDisk::process_kill`] keeps all written data, [`MemoryDisk::power_cut`] only flushed data.
 
 use std::ops::Bound;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use bytes::Bytes;
 
@@ -37,7 +37,7 @@ struct OpenFile {
     path: Arc<str>,
 }
 
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone)]
 struct Inode {
     written: Arc<Content>,
     flushed: Arc<Content>,
@@ -46,6 +46,14 @@ struct Inode {
     /// Counts its directory entry and its open files. The inode is freed when this reaches zero.
     references: u32,
 }
+
+impl Inode {
+    fn new(content: Arc<Content>, is_name_flushed: bool) -> Inode {
+        Inode { written: content.clone(), flushed: content, is_name_flushed, references: 1 }
+    }
+}
+
+static EMPTY: LazyLock<Arc<Content>> = LazyLock::new(Arc::default);
 
 /// The content of a file, as chunks keyed by their start position.
 #[derive(Debug, Clone, Default)]
@@ -255,7 +263,7 @@ impl Disk for MemoryDisk {
         self.check(path)?;
         let inode = match self.names.get(path) {
             Some(inode) => *inode,
-            None if create => self.link(path, Inode { references: 1, ..Inode::default() }),
+            None if create => self.link(path, Inode::new(EMPTY.clone(), false)),
             None => return Err(DiskError::NotFound { path: path.to_owned() }),
         };
         if let Some(inode) = self.inodes.get_mut(&inode) {
@@ -366,8 +374,7 @@ impl Disk for MemoryDisk {
         }
         let mut content = Content::default();
         content.append(bytes);
-        let content = Arc::new(content);
-        self.link(path, Inode { written: content.clone(), flushed: content, is_name_flushed: true, references: 1 });
+        self.link(path, Inode::new(Arc::new(content), true));
         self.used += more;
         Ok(())
     }

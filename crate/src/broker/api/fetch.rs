@@ -313,7 +313,7 @@ impl FetchHandler<'_> {
         if replica_id(&fetch.body) < 0 {
             let partitions =
                 fetch.positions.iter().filter_map(|position| self.replicas.partitions().get(&position.key));
-            causes.extend(partitions.flat_map(Partition::raised_by));
+            causes.extend(partitions.flat_map(|partition| partition.raised_by()));
         }
         self.complete(&mut cx.because(causes), fetch);
         None

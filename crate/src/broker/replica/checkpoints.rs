@@ -85,7 +85,7 @@ impl ReplicaManager {
 
     /// After a crash, nothing beyond the truncation point may count as flushed, deleted or compacted.
     pub(super) fn checkpoint_after_truncation(&mut self, cx: &mut Context<'_>, key: PartitionKey) {
-        let Some(Partition { topic, index, log, .. }) = self.partitions.get(&key) else { return };
+        let Some(Partition { topic, index, log, .. }) = self.partitions.get(&key).map(Box::as_ref) else { return };
         let Some(log_dir) = self.logs.dirs.of(log.directory()) else { return };
         let (name, directory) = ((topic.clone(), *index), log_dir.directory().to_owned());
         let is_ahead = |checkpoint: &Checkpoint, offset| checkpoint.get(&name).copied() > offset;

@@ -121,7 +121,8 @@ pub(crate) struct ReplicaManager {
     pub broker_epoch: i64,
     config: Arc<ServerConfig>,
     settings: Settings,
-    partitions: BTreeMap<PartitionKey, Partition>,
+    /// Boxed, because an insertion moves its neighbours, and a partition is large.
+    partitions: BTreeMap<PartitionKey, Box<Partition>>,
     /// Copies in other log directories that will replace the current logs.
     pub future_logs: BTreeMap<PartitionKey, crate::log::Log>,
     storage: StorageTasks,
@@ -164,7 +165,7 @@ impl ReplicaManager {
 
     /// This broker's replica of a partition, leader or follower.
     pub fn partition(&self, key: PartitionKey) -> Result<&Partition, ErrorCode> {
-        self.partitions.get(&key).ok_or_else(|| self.missing_log_error(key))
+        self.partitions.get(&key).map(Box::as_ref).ok_or_else(|| self.missing_log_error(key))
     }
 
     /// A partition that this broker leads.
@@ -184,7 +185,7 @@ impl ReplicaManager {
         self.logs.dirs.error_for(key, ErrorCode::NOT_LEADER_OR_FOLLOWER)
     }
 
-    pub fn partitions(&self) -> &BTreeMap<PartitionKey, Partition> {
+    pub fn partitions(&self) -> &BTreeMap<PartitionKey, Box<Partition>> {
         &self.partitions
     }
 

@@ -40,7 +40,7 @@ impl ReplicaManager {
             let Some(partition) = self.open_partition(cx, image, topic, key, registration.clone())? else {
                 return Ok(());
             };
-            self.partitions.insert(key, partition);
+            self.partitions.insert(key, Box::new(partition));
             self.configure_cleanup(cx, image, key);
         }
         if registration.leader == self.config.node_id

@@ -134,7 +134,9 @@ impl ReplicaManager {
 
     /// Schedules a flush `flush.ms` after the first unflushed append.
     pub(super) fn schedule_flush(&mut self, now: Instant, key: PartitionKey) {
-        let Some(Partition { log, is_flush_scheduled, .. }) = self.partitions.get_mut(&key) else { return };
+        let Some(Partition { log, is_flush_scheduled, .. }) = self.partitions.get_mut(&key).map(Box::as_mut) else {
+            return;
+        };
         if let Some(flush_ms) = log.cleanup_config().flush_ms
             && log.recovery_point() < log.log_end_offset()
             && !std::mem::replace(is_flush_scheduled, true)

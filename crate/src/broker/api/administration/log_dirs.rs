@@ -31,7 +31,7 @@ pub(crate) fn handle_describe_log_dirs(
     let logs: Vec<(&Partition, &Log)> = held
         .flat_map(|(key, partition)| {
             let logs = [Some(&partition.log), replicas.future_logs.get(key)].into_iter().flatten();
-            logs.map(move |log| (partition, log))
+            logs.map(move |log| (partition.as_ref(), log))
         })
         .collect();
     let describe = |(dir_index, log_dir): (usize, &LogDir)| {
