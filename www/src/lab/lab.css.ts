@@ -44,10 +44,15 @@ export const frameStyles = css`
     overflow: hidden;
     color: var(--_soft);
   }
+  /* It has no size, so that a change in it does not lay out the lab again. */
   .sample {
     position: absolute;
     inset: 0 0 auto;
+    contain: strict;
     visibility: hidden;
+  }
+  .sample > div {
+    display: flow-root;
   }
   .lab .sample .card {
     transition: none;

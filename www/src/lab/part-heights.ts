@@ -23,12 +23,13 @@ export function measureEach<Result>(
   templates: Iterable<TemplateResult>,
   measure: (sample: HTMLElement) => Result,
 ): Result[] {
-  const sample = parent.appendChild(Object.assign(document.createElement("div"), { className: "sample" }));
+  const box = parent.appendChild(Object.assign(document.createElement("div"), { className: "sample" }));
+  const sample = box.appendChild(document.createElement("div"));
   const results = Array.from(templates, (template) => {
     render(template, sample);
     return measure(sample);
   });
-  sample.remove();
+  box.remove();
   return results;
 }
 
