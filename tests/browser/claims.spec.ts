@@ -56,9 +56,23 @@ test("a misconception's lab opens in its place when the reader asks for it, and 
   await expect(page.locator("step-lab")).toHaveCount(1);
 });
 
+test("a misconception that is opened before the book's script arrives gets its lab", async ({ page }) => {
+  const details = page.locator("details[data-experiment]").first();
+  await page.route("**/book/book-*.js", async (route) => {
+    await details.evaluate(
+      (element: HTMLDetailsElement) => new Promise((ontoggle) => Object.assign(element, { ontoggle, open: true })),
+    );
+    await route.continue();
+  });
+  await page.goto("/book/en/claims.html");
+  await expect(details.locator("step-lab")).toHaveCount(1);
+});
+
 test("a misconception with commands opens a console that runs them", async ({ page }) => {
   await page.goto("/book/en/claims.html");
   const details = page.locator('details[data-mode="playground"]');
+  // The text around it gets its real height in the frames after a jump.
+  await details.scrollIntoViewIfNeeded();
   await details.getByText("Open the lab").click();
   const commands = await details.locator("> pre code").innerText();
   await details.locator("step-lab").scrollIntoViewIfNeeded();

@@ -26,16 +26,19 @@ export function manageLabs(): void {
   );
   for (const picture of document.querySelectorAll("step-lab > .picture")) nearby.observe(picture);
 
-  // A misconception's lab is created when the reader opens it.
-  for (const details of document.querySelectorAll<HTMLElement>("details[data-experiment]"))
-    details.addEventListener("toggle", () => {
-      if (details.querySelector("step-lab")) return;
+  // A misconception's lab is created when the reader opens it, which may be before this script runs.
+  for (const details of document.querySelectorAll<HTMLDetailsElement>("details[data-experiment]")) {
+    const addLab = (): void => {
+      if (!details.open || details.querySelector("step-lab")) return;
       const { experiment = "", mode } = details.dataset;
       const lab = document.createElement("step-lab");
       lab.setAttribute("experiment", experiment);
       if (mode) lab.setAttribute("mode", mode);
       details.append(lab);
-    });
+    };
+    details.addEventListener("toggle", addLab);
+    addLab();
+  }
 
   // A lesson can continue in the playground, which needs more room.
   for (const type of ["step-ready", "step-change"] as const)
