@@ -53,6 +53,7 @@ impl Inode {
     }
 }
 
+/// Shared by all new files until their first write, to save memory.
 static EMPTY: LazyLock<Arc<Content>> = LazyLock::new(Arc::default);
 
 /// The content of a file, as chunks keyed by their start position.

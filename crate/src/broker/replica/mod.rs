@@ -121,7 +121,7 @@ pub(crate) struct ReplicaManager {
     pub broker_epoch: i64,
     config: Arc<ServerConfig>,
     settings: Settings,
-    /// Boxed, because an insertion moves its neighbours, and a partition is large.
+    /// Boxed to save memory: a partition is large, and the map's nodes are often half empty.
     partitions: BTreeMap<PartitionKey, Box<Partition>>,
     /// Copies in other log directories that will replace the current logs.
     pub future_logs: BTreeMap<PartitionKey, crate::log::Log>,
