@@ -15,8 +15,8 @@ use super::replica::PartitionKey;
 /// Each partition may create a few files, and must not delay heartbeats and requests for long. An internal topic of 50
 /// partitions fits in one slice.
 pub(crate) const PARTITIONS_PER_SLICE: usize = 64;
-/// For a larger change on a real disk, where a partition's files can take several milliseconds to create.
-const PARTITIONS_PER_SHORT_SLICE: usize = 4;
+/// A larger change is applied in shorter slices, because each request in the meantime waits for a slice.
+const PARTITIONS_PER_SHORT_SLICE: usize = 8;
 
 /// Partitions whose metadata changes have not been applied yet.
 #[derive(Debug, Clone, Default)]
@@ -124,8 +124,7 @@ impl Broker {
     }
 
     pub fn continue_publishing(&mut self, cx: &mut Context<'_>) {
-        let count = if cx.disk.has_slow_flush() { PARTITIONS_PER_SHORT_SLICE } else { PARTITIONS_PER_SLICE };
-        self.publish_partitions(cx, count);
+        self.publish_partitions(cx, PARTITIONS_PER_SHORT_SLICE);
     }
 
     /// Applies the changes of at most `left` partitions.

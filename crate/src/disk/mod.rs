@@ -193,8 +193,7 @@ pub trait Disk {
         None
     }
     /// Whether a flush takes real time. If so, a running broker flushes its partitions with
-    /// [`crate::node::EffectKind::Flush`], even if a response has to wait for the flush. It also creates
-    /// partitions in shorter slices.
+    /// [`crate::node::EffectKind::Flush`], even if a response has to wait for the flush.
     fn has_slow_flush(&self) -> bool {
         false
     }

@@ -269,7 +269,7 @@ fn many_partitions_are_created_in_slices_and_can_be_deleted() {
     let led = slices.map(|slice| {
         slice.iter().filter(|effect| matches!(effect.kind, EffectKind::Note(Note::BecameLeader { .. }))).count()
     });
-    assert_eq!(led.filter(|count| *count > 0).collect::<Vec<_>>(), [64, 64, 64, 64, 44]);
+    assert_eq!(led.filter(|count| *count > 0).collect::<Vec<_>>(), [vec![8; 37], vec![4]].concat());
     delete(&mut shell, "many");
     shell.wait(Duration::from_ms(61_000));
     assert_eq!(directories(&shell, "many"), [""; 0]);
