@@ -37,6 +37,14 @@ pub(crate) struct CompiledFile {
     pub compilation: Arc<Compilation>,
     /// What it was supplied with, and its settings if it only has those.
     notes: Vec<Message>,
+    /// The first name that it lacks and whose sample has a topic.
+    invented_topic: Option<String>,
+}
+
+/// For a shared cluster, where a topic with a sample's name may be somebody else's.
+pub(crate) fn refuse_invented_topics(files: &[CompiledFile]) -> Result<(), Message> {
+    let found = files.iter().find_map(|file| Some((&file.path, file.invented_topic.as_ref()?)));
+    found.map_or(Ok(()), |(path, name)| Err(message!("run-java-invented-topic", path, name)))
 }
 
 /// `files` are paths and texts. A fragment can use the declarations of those before it. Each `main` gets the arguments.
@@ -63,6 +71,7 @@ pub(crate) fn compile_files(
             sources,
             compilation,
             notes,
+            invented_topic: check.supplied.into_iter().find(|it| it.invents_topic).map(|it| it.name),
         }));
     }
     if errors.is_empty() { Ok(compiled) } else { Err(errors) }
@@ -234,6 +243,10 @@ impl JavaRun {
             places: RunMode::ALL.into(),
             left_out: Vec::new(),
         });
+        if options.brokers.is_none() {
+            refuse_invented_topics(&files)?;
+            experiment.check_own_topics()?;
+        }
         let notes = own_lines(&Vec::from_iter(files.into_iter().flat_map(|file| file.notes)), options.language);
         Ok(JavaRun { experiment, options, notes, tests })
     }

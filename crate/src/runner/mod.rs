@@ -140,8 +140,8 @@ impl Programs {
         Some(match self.experiment.programs[index].source() {
             ProgramSource::Script(_) => Box::new(script::Script::new(index)),
             ProgramSource::Java(source) => {
-                let (config, is_added) = (self.experiment.java_config(client), self.recorder.begun().is_some());
-                Box::new(java::Java::new(source, &config, self.java_setup, is_added))
+                let is_added = self.recorder.begun().is_some();
+                Box::new(java::Java::new(source, &self.experiment, client, self.java_setup, is_added))
             }
         })
     }

@@ -26,10 +26,10 @@ pub fn check_java(sources: Ts<JavaSources>, earlier: Option<usize>) -> Result<Ts
     to_js(JavaCheck::in_text(sources.to_rust()?.0, earlier))
 }
 
-/// The sources of a check without errors, as files that javac accepts.
+/// The sources of a check without errors, as files that javac accepts. A supplied consumer reads `topics`.
 #[wasm_bindgen(js_name = jvmFiles)]
-pub fn jvm_files_of(sources: Ts<JavaSources>) -> Result<Ts<JavaSources>> {
-    to_js(JavaSources(jvm_files(&sources.to_rust()?.0, &BTreeMap::new())))
+pub fn jvm_files_of(sources: Ts<JavaSources>, topics: Vec<String>) -> Result<Ts<JavaSources>> {
+    to_js(JavaSources(jvm_files(&sources.to_rust()?.0, &BTreeMap::new(), topics.into_iter().collect())))
 }
 
 /// `offset` counts UTF-16 code units in the program's text.

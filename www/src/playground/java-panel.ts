@@ -50,8 +50,6 @@ export class StepJavaPanel extends LitElement {
   @property() name = "";
   /** Like `programs`, it changes in place. */
   @property({ attribute: false }) exercise: Exercise | undefined;
-  /** For a new program. */
-  @property() topic = "";
   @property({ attribute: false }) saved!: SavedWork;
   @property() language: Language = "en";
   @state() private errors: ListedError[] = [];
@@ -177,7 +175,7 @@ export class StepJavaPanel extends LitElement {
     this.#editor = new CodeEditor({
       root,
       parent,
-      text: this.saved.java.get(name) ?? this.#runText ?? starter(this.topic || "orders"),
+      text: this.saved.java.get(name) ?? this.#runText ?? starter(programs.topics[0] ?? "orders"),
       label: name,
       syntax: java,
       complete: (context) => this.#completions(context),
@@ -290,7 +288,7 @@ export class StepJavaPanel extends LitElement {
   async #toggleFiles(): Promise<void> {
     const [{ programs, name }, sources] = [this, this.files ? undefined : this.#compile()?.sources];
     this.files =
-      sources && (programs.reruns(name) ? await programs.jvmFiles(name, sources[0]?.text ?? "") : jvmFiles(sources));
+      sources && (programs.reruns(name) ? await programs.jvmFiles(name, sources[0]?.text ?? "") : jvmFiles(sources, programs.topics));
   }
 
   /** Without a text, it restores a backup. Only the reader's own text becomes one. */

@@ -42,6 +42,10 @@ export class JavaPrograms {
     return this.#run.state.lesson.clients.flatMap(({ name, isJava }) => (isJava ? name : []));
   }
 
+  get topics(): string[] {
+    return this.#run.controls.topics.map(({ name }) => name);
+  }
+
   /** As it is drawn. Undefined before the program's first start. */
   process(name: string): JavaProcess | undefined {
     const { state, session, progress, playing, isClosed } = this.#run;

@@ -431,7 +431,6 @@ export class StepPlayground extends Viewer<LiveRun> {
         .programs=${this.java}
         .exercise=${exercise}
         .name=${javaName}
-        .topic=${run.controls.topics[0]?.name ?? ""}
         .saved=${this.opening.saved}
         .language=${language}
       ></step-java-panel>`;

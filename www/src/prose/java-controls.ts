@@ -148,7 +148,7 @@ export class JavaControls extends BlockControls implements Watcher {
     const [language, start] = [languageOf(this), (steps: boolean) => this.start(steps)];
     const toggleFiles = async (): Promise<void> => {
       const check = this.files ? undefined : await this.#compile();
-      this.files = check && (await loadJava()).jvmFiles(check.sources);
+      this.files = check && (await loadJava()).jvmFiles(check.sources, this.#programs?.topics ?? []);
     };
     return html`${this.#programs?.buttons(this.#name, start, this.button, language, false) ?? startButtons(start, this.button, language)}
     ${this.#isStepped ? nothing : this.button(javaMessages[language].completeFile, toggleFiles, "link")}`;

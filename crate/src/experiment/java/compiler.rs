@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::sync::{Arc, OnceLock};
 
 use super::Config;
-use super::customary::{Analysis, Customs, Runtime, client_kind, plain_context};
+use super::customary::{Analysis, Customs, ReadableTopics, Runtime, client_kind, named_topics, plain_context};
 use super::demos::{Demo, demos};
 use super::library::with_library;
 use super::settings::{ListedSetting, listed_settings};
@@ -16,6 +16,7 @@ use crate::java::{Bytecode, CompileError, Completion, Generation, Library, Sourc
 use crate::message::{Message, message};
 #[cfg(not(target_arch = "wasm32"))]
 use crate::ordered::BTreeMap;
+use crate::ordered::BTreeSet;
 
 /// More than a chapter has listings.
 const CACHED_MAX: usize = 48;
@@ -47,6 +48,7 @@ pub(crate) struct Compilation {
     pub own_keys: Vec<String>,
     /// Empty if it can run.
     pub demos: Vec<Demo>,
+    pub(super) named_topics: BTreeSet<String>,
     pub(super) customs: Customs,
     input: Arc<Input>,
     pub(super) code: OnceLock<Result<Arc<Bytecode>, Vec<CompileError>>>,
@@ -56,6 +58,7 @@ pub(crate) struct Compilation {
 struct Input {
     files: Vec<Source>,
     config: Config,
+    topics: ReadableTopics,
 }
 
 impl Compilation {
@@ -68,7 +71,8 @@ impl Compilation {
         if !analysis.errors.is_empty() {
             return Err(analysis.errors);
         }
-        let (usage, mut customs) = (&analysis.usage, analysis.customs(&listings, &input.config, Runtime::Interpreter));
+        let usage = &analysis.usage;
+        let mut customs = analysis.customs(&listings, &input.config, &input.topics, Runtime::Interpreter);
         let lines = Message::list(outline.ellipses.iter().map(Message::verbatim).collect());
         customs.notes.extend((!outline.ellipses.is_empty()).then(|| message!("fragment-ellipsis", lines)));
         customs.notes.extend(outline.is_cut_off().then(|| message!("fragment-cut-off")));
@@ -89,10 +93,19 @@ impl Compilation {
             settings,
             own_keys: constants.flatten().cloned().collect(),
             demos: if analysis.can_run() { Vec::new() } else { demos(outline, usage) },
+            named_topics: named_topics(&usage.references),
             customs,
             input: Arc::clone(input),
             code: OnceLock::new(),
         }))
+    }
+
+    /// The same program for a shared cluster, on which a supplied consumer reads only these topics.
+    pub fn confined_to(&self, topics: BTreeSet<String>) -> Compiled {
+        let Input { files, config, .. } = &*self.input;
+        let input =
+            Arc::new(Input { files: files.clone(), config: config.clone(), topics: ReadableTopics::Only(topics) });
+        with_library(|library| Compilation::new(library, &input)).map_err(CompileError::at_start)?
     }
 
     pub fn code(&self) -> Result<Arc<Bytecode>, Vec<CompileError>> {
@@ -122,7 +135,7 @@ pub(crate) fn compile(files: &[Source], config: &Config) -> Compiled {
     if let Some(compiled) = cached {
         return compiled;
     }
-    let input = Arc::new(Input { files: files.to_vec(), config: config.clone() });
+    let input = Arc::new(Input { files: files.to_vec(), config: config.clone(), topics: ReadableTopics::All });
     let compiled = with_library(|library| Compilation::new(library, &input)).map_err(CompileError::at_start)?;
     let compiled = compiled.map_err(|errors| offer_repair(files, errors));
     CACHE.with_borrow_mut(|cache| {
@@ -133,10 +146,14 @@ pub(crate) fn compile(files: &[Source], config: &Config) -> Compiled {
 }
 
 /// Each listing as a file that javac accepts, if they compile. Empty if one cannot be parsed.
-pub(crate) fn jvm_files(files: &[Source], config: &Config) -> Vec<Source> {
+///
+/// A supplied consumer reads `topics`, and those that the listings name.
+pub(crate) fn jvm_files(files: &[Source], config: &Config, mut topics: BTreeSet<String>) -> Vec<Source> {
     let files = with_library(|library| {
         let listings = library.read(files)?;
-        listings.whole_files(&Analysis::of(&listings).customs(&listings, config, Runtime::Jvm).contexts)
+        let analysis = Analysis::of(&listings);
+        topics.extend(named_topics(&analysis.usage.references));
+        listings.whole_files(&analysis.customs(&listings, config, &ReadableTopics::Only(topics), Runtime::Jvm).contexts)
     });
     files.ok().and_then(Result::ok).unwrap_or_default()
 }
@@ -160,9 +177,9 @@ pub(crate) fn completions(files: &[Source], offset: usize) -> Vec<Completion> {
 
 /// The classes that a program can name, by package.
 #[cfg(not(target_arch = "wasm32"))]
-pub(crate) fn library_classes() -> Result<BTreeMap<String, crate::ordered::BTreeSet<String>>, Message> {
+pub(crate) fn library_classes() -> Result<BTreeMap<String, BTreeSet<String>>, Message> {
     with_library(|library| {
-        let mut packages: BTreeMap<_, crate::ordered::BTreeSet<_>> = BTreeMap::new();
+        let mut packages: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
         for (package, class) in library.public_classes() {
             packages.entry(package.to_owned()).or_default().insert(class.to_owned());
         }

@@ -10,6 +10,8 @@ mod scheduled;
 mod settings;
 mod supply;
 
+use std::sync::Arc;
+
 pub(crate) use self::binding::ClientListing;
 use self::compiler::compile;
 pub(crate) use self::compiler::completions;
@@ -24,8 +26,8 @@ pub(crate) use self::scheduled::{generate_scheduled, schedule_generation};
 pub(crate) use self::supply::first_line;
 use super::{Client, Experiment};
 use crate::java::{CompileError, Source, erase_members};
-use crate::message::message;
-use crate::ordered::BTreeMap;
+use crate::message::{Message, message};
+use crate::ordered::{BTreeMap, BTreeSet};
 use crate::script::QueryKind;
 use crate::script::program::{JavaListing, JavaProgram, Program, Surroundings};
 
@@ -67,14 +69,38 @@ impl Experiment {
     /// A client's Java program as files that javac accepts. `None` unless it is written in Java.
     pub(crate) fn jvm_files(&self, client: &str) -> Option<Vec<Source>> {
         let program = self.java_program(client)?;
-        Some(jvm_files(&program.files, &program.with_fixed(&self.java_config(client))))
+        Some(jvm_files(&program.files, &program.with_fixed(&self.java_config(client)), self.own_topics()))
+    }
+
+    /// `None` unless a client has a Java program without errors.
+    fn compiled(&self, client: &str) -> Option<Arc<Compilation>> {
+        compile(&self.java_program(client)?.files, &self.java_config(client)).ok()
+    }
+
+    /// The topics that it declares, and those that its programs name.
+    pub(crate) fn own_topics(&self) -> BTreeSet<String> {
+        let mut topics = BTreeSet::from_iter(self.topics.iter().map(|topic| topic.name.clone()));
+        for program in &self.programs {
+            topics.extend(program.written_topics().map(str::to_owned));
+            topics.extend(self.compiled(&program.client).iter().flat_map(|it| it.named_topics.clone()));
+        }
+        topics
+    }
+
+    /// Fails if a supplied consumer would have no topic to read on a shared cluster.
+    pub(crate) fn check_own_topics(&self) -> Result<(), Message> {
+        let takes_topics = |client: &&Client| self.compiled(&client.name).is_some_and(|it| it.customs.takes_topics);
+        match self.clients.iter().find(takes_topics) {
+            Some(client) if self.own_topics().is_empty() => Err(message!("run-java-no-topics", name = client.name)),
+            _ => Ok(()),
+        }
     }
 
     /// Removes from a file for a JVM the unchanged copies of `handle`, `db`, the settings and the set-up of a client, so
     /// that a run can supply its own.
     pub(crate) fn without_jvm_stand_ins(&self, client: &str, text: &str) -> String {
         let Some(program) = self.java_program(client) else { return text.to_owned() };
-        let stand_ins = customary::jvm_stand_ins(&program.with_fixed(&self.java_config(client)));
+        let stand_ins = customary::jvm_stand_ins(&program.with_fixed(&self.java_config(client)), self.own_topics());
         erase_members(&erase_members(text, &stand_ins), &program.files[0].setup)
     }
 

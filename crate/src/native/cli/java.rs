@@ -59,7 +59,7 @@ fn completed(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
     }
     let compiled =
         compile_java(std::slice::from_ref(&arguments.name), &[], Language::English).map_err(Outcome::wrong)?;
-    Ok(compiled.iter().flat_map(|file| jvm_files(&file.sources, &BTreeMap::new())).collect())
+    Ok(compiled.iter().flat_map(|file| jvm_files(&file.sources, &BTreeMap::new(), Default::default())).collect())
 }
 
 fn generated(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {

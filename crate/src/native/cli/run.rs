@@ -7,7 +7,7 @@ use std::sync::Arc;
 use super::knobs::Knobs;
 use super::run_java::is_java_file;
 use super::{Outcome, print_output, remark};
-use crate::commands::java_run::client_listings;
+use crate::commands::java_run::{client_listings, refuse_invented_topics};
 use crate::commands::output::escape_controls;
 use crate::commands::report::{self, RunOptions, RunResults};
 use crate::commands::topic_option::parse_topic;
@@ -92,10 +92,11 @@ impl Arguments {
 
     /// The Java files are the programs of its clients.
     fn variant(&self) -> Result<Variant, Message> {
-        let (listings, notes) = match self.more.is_empty() {
-            true => Default::default(),
-            false => client_listings(experiment::compile_java(&self.more, &[], self.lang)?)?,
-        };
+        let files = experiment::compile_java(&self.more, &[], self.lang)?;
+        if self.bootstrap.is_some() {
+            refuse_invented_topics(&files)?;
+        }
+        let (listings, notes) = if files.is_empty() { Default::default() } else { client_listings(files)? };
         notes.iter().for_each(|note| remark(&escape_controls(&note.text(self.lang))));
         self.knobs.choose(&experiment::load(&self.name, &listings, self.lang)?).cloned()
     }
@@ -149,6 +150,7 @@ fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> 
     let seed = arguments.seed.unwrap_or(experiment.seed);
     let limit = Some(options.limit());
     let ran = if let Some(address) = &arguments.bootstrap {
+        experiment.check_own_topics().map_err(|why| Outcome::Wrong(why.text(language)))?;
         let hooks = Hooks::parse(&arguments.on).map_err(|error| Outcome::Wrong(error.to_message().text(language)))?;
         if arguments.on.iter().any(|hook| hook.starts_with("stop=")) {
             remark(&message!("cli-old-stop-hook").text(language));

@@ -29,7 +29,6 @@ use crate::experiment::{Experiment, JavaFault};
 use crate::java::{Clock, CompileError, Exit, Host, Location, Machine, Stream};
 use crate::message::{Message, message};
 use crate::node::{CallId, Duration, ExtendedReply, Instant, Reply, Rng, earliest};
-use crate::ordered::BTreeMap;
 use crate::script::program::JavaProgram;
 
 /// How long the shutdown hooks may take: twice the timeout of a consumer's `close()`.
@@ -49,7 +48,7 @@ pub(crate) struct JavaSetup {
     pub stops_at_lines: bool,
     /// The programs are the files of a command line. The caller takes their exact output, and checks no facts.
     pub is_command: bool,
-    /// The cluster is the user's, so a client's SSL and SASL settings cannot be ignored.
+    /// The cluster is the user's. It has other topics, and a client's SSL and SASL settings cannot be ignored.
     pub is_external: bool,
 }
 
@@ -94,15 +93,21 @@ struct Jvm {
 impl Java {
     pub(super) fn new(
         source: &JavaProgram,
-        config: &BTreeMap<String, String>,
+        experiment: &Experiment,
+        client: &str,
         setup: JavaSetup,
         is_added: bool,
     ) -> Java {
+        let config = &experiment.java_config(client);
         schedule_generation(&source.files, config);
+        let mut compiled = executable(&source.files, config, &source.fixed);
+        if setup.is_external {
+            compiled = compiled.and_then(|program| program.confined_to(experiment.own_topics()));
+        }
         Java {
             setup,
             source: Arc::new(source.clone()),
-            compiled: executable(&source.files, config, &source.fixed),
+            compiled,
             is_added,
             has_jitter: false,
             state: State::New,

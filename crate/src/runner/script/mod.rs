@@ -184,12 +184,11 @@ impl Program for Script {
 
     fn outline<'a>(&self, experiment: &'a Experiment) -> Outline<'a> {
         let source = self.source(experiment);
-        let topics = source.steps.iter().filter_map(|step| match &step.what {
-            StatementKind::Send(send) => Some(send.topic.as_str()),
-            StatementKind::ProduceRaw(raw) => Some(raw.topic.as_str()),
-            _ => None,
-        });
-        Outline { topics: topics.collect(), processing_time: source.processing_time(), stream: self.stream(source) }
+        Outline {
+            topics: source.written_topics().collect(),
+            processing_time: source.processing_time(),
+            stream: self.stream(source),
+        }
     }
 
     fn boxed(&self) -> Box<dyn Program> {

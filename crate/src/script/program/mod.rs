@@ -82,6 +82,15 @@ impl Program {
         (0..self.steps.len()).find_map(|step| self.processing_time_at(step)).unwrap_or_default()
     }
 
+    /// The topic of each statement that sends.
+    pub(crate) fn written_topics(&self) -> impl Iterator<Item = &str> {
+        self.steps.iter().filter_map(|step| match &step.what {
+            StatementKind::Send(send) => Some(send.topic.as_str()),
+            StatementKind::ProduceRaw(raw) => Some(raw.topic.as_str()),
+            _ => None,
+        })
+    }
+
     pub(crate) fn table(&self, index: u32) -> &str {
         self.tables.get(index as usize).map_or("", String::as_str)
     }

@@ -2,6 +2,7 @@
 //!
 //! They are `producer`, `consumer`, and any client that the set-up declares as a field and nothing assigns.
 
+use super::topics::{ALL_TOPICS, ReadableTopics, TOPICS_METHOD, topics_method};
 use super::{Customs, put};
 use crate::experiment::ClientKind;
 use crate::experiment::java::Config;
@@ -41,6 +42,7 @@ pub struct Fragment<'a> {
     pub outline: &'a Outline<'a>,
     pub references: &'a [&'a Reference],
     pub config: &'a Config,
+    pub topics: &'a ReadableTopics,
     /// Whether it gets one, which can open and close clients.
     pub has_main: bool,
 }
@@ -88,6 +90,7 @@ impl<'a> Client<'a> {
 impl<'a> Fragment<'a> {
     pub fn add_clients(&self, context: &mut Context, customs: &mut Customs) {
         let clients = self.clients();
+        let mut takes_topics = false;
         for client @ Client { name, of, .. } in &clients {
             context.replaced.extend(client.part);
             if client.uses[0].kind == ReferenceKind::Write {
@@ -105,6 +108,11 @@ impl<'a> Fragment<'a> {
                 && self.references.iter().any(|it| it.calls("remove") && it.receiver.as_deref() == variable);
             context.members.push(self.factory(client, &clients, removes_keys));
             self.declare(client, opening, context);
+            takes_topics |= self.needs_subscription(client, &clients);
+        }
+        customs.takes_topics |= takes_topics;
+        if takes_topics && *self.topics != ReadableTopics::All && !self.outline.has(&[TOPICS_METHOD]) {
+            context.members.push(topics_method(self.topics));
         }
     }
 
@@ -238,27 +246,36 @@ impl<'a> Fragment<'a> {
         self.references.iter().any(starts) && !self.references.iter().any(awaits)
     }
 
+    /// Whether the fragment calls one of these methods of a client. A call on a parameter or another variable may be one.
+    fn calls(&self, client: &Client<'_>, all: &[Client<'_>], methods: &str) -> bool {
+        let is_rival = |it: &Reference| {
+            let mut rivals = all.iter().filter(|other| other.kind == client.kind && other.name != client.name);
+            rivals.any(|other| it.receiver.as_deref() == Some(other.name))
+        };
+        self.references.iter().any(|it| it.calls(methods) && client_kind(&it.owner).is_some() && !is_rival(it))
+    }
+
+    fn needs_subscription(&self, client: &Client<'_>, all: &[Client<'_>]) -> bool {
+        client.kind == ClientKind::Consumer && !self.calls(client, all, "subscribe assign")
+    }
+
     fn factory(&self, client: &Client<'_>, all: &[Client<'_>], removes_keys: bool) -> String {
         let Client { name, of, kind, creation, .. } = client;
-        // A call on a parameter or another variable may be one on this client.
-        let is_rival = |it: &Reference| {
-            all.iter()
-                .any(|other| other.kind == *kind && other.name != *name && it.receiver.as_deref() == Some(other.name))
-        };
-        let calls = |methods| {
-            self.references.iter().any(|it| it.calls(methods) && client_kind(&it.owner).is_some() && !is_rival(it))
-        };
+        let calls = |methods| self.calls(client, all, methods);
         let (mut settings, mut first_call) = (Vec::new(), None);
         if *kind == ClientKind::Producer && calls("initTransactions beginTransaction") {
             settings.push(("transactional.id", if *name == "producer" { "my-transactional-id" } else { name }));
-            first_call = (!calls("initTransactions")).then_some("initTransactions()");
+            first_call = (!calls("initTransactions")).then(|| "initTransactions()".to_owned());
         } else if *kind == ClientKind::Consumer {
             settings.extend(
                 calls("commitSync commitAsync sendOffsetsToTransaction").then_some(("enable.auto.commit", "false")),
             );
-            first_call = (!calls("subscribe assign")).then_some(r#"subscribe(Pattern.compile(".*"))"#);
+            first_call = self.needs_subscription(client, all).then(|| match self.topics {
+                ReadableTopics::All => format!("subscribe({ALL_TOPICS})"),
+                ReadableTopics::Only(_) => format!("subscribe({TOPICS_METHOD}())"),
+            });
             // By default, a pattern finds a new topic only after five minutes.
-            settings.extend(first_call.map(|_| ("metadata.max.age.ms", "1000")));
+            settings.extend(first_call.as_ref().map(|_| ("metadata.max.age.ms", "1000")));
         }
         settings.retain(|(key, _)| !self.config.contains_key(*key));
         let settings: String = settings.iter().map(|(key, value)| put("config", key, value)).collect();

@@ -4,8 +4,11 @@
 //! them it needs, and how they must behave.
 
 mod clients;
+mod topics;
 
 pub(super) use self::clients::{client_kind, serializer_of};
+pub(super) use self::topics::{ReadableTopics, named_topics};
+use self::topics::{TOPICS_METHOD, topics_method};
 
 use super::Config;
 use crate::experiment::ClientKind;
@@ -13,12 +16,24 @@ use crate::java::{
     CompileError, Context, Inserted, Listings, Outline, Reference, Usage, test_refusal, test_statements,
 };
 use crate::message::Message;
+use crate::ordered::BTreeSet;
 use crate::script::program::string_literal;
 
-pub(super) const NAMES: [&str; 10] =
-    ["props", "producer", "consumer", PROPERTIES_METHOD, "log", "logger", "running", "handle", "db", "args"];
+pub(super) const NAMES: [&str; 11] = [
+    "props",
+    "producer",
+    "consumer",
+    PROPERTIES_METHOD,
+    "log",
+    "logger",
+    "running",
+    "handle",
+    "db",
+    "args",
+    TOPICS_METHOD,
+];
 /// A whole file cannot declare these itself, so it gets them even if it has its imports.
-const EFFECTS: [&str; 3] = ["handle", "db", PROPERTIES_METHOD];
+const EFFECTS: [&str; 4] = ["handle", "db", PROPERTIES_METHOD, TOPICS_METHOD];
 
 const PROPERTIES_METHOD: &str = "customaryProperties";
 /// Without its end.
@@ -99,7 +114,7 @@ impl Needs {
     fn plain_context(&self, outline: &Outline<'_>) -> Context {
         let declare = |name: &&str| match *name {
             "props" => "static Properties props;".to_owned(),
-            name => member(name, outline, &Config::new(), Runtime::Interpreter),
+            name => member(name, outline, &Config::new(), &ReadableTopics::All, Runtime::Interpreter),
         };
         self.context(self.names.iter().map(declare).collect())
     }
@@ -128,6 +143,8 @@ pub(super) struct Customs {
     /// The clients that the contexts create.
     pub clients: Vec<ClientKind>,
     pub takes_config: bool,
+    /// A supplied consumer subscribes by itself.
+    pub takes_topics: bool,
     pub notes: Vec<Message>,
 }
 
@@ -177,20 +194,27 @@ impl Analysis {
     }
 
     /// `config` is added to `props`.
-    pub fn customs(&self, listings: &Listings<'_>, config: &Config, runtime: Runtime) -> Customs {
+    pub fn customs(
+        &self,
+        listings: &Listings<'_>,
+        config: &Config,
+        topics: &ReadableTopics,
+        runtime: Runtime,
+    ) -> Customs {
         let mut customs = Customs::default();
         for (source, (outline, needs)) in listings.outlines.iter().zip(&self.needs).enumerate() {
             let references = Vec::from_iter(self.references(source));
             let uses = |name| references.iter().any(|it| it.is_to_context() && it.name == name);
-            let declare = |name| member(name, outline, config, runtime);
+            let declare = |name| member(name, outline, config, topics, runtime);
             let mut context = needs.context(Vec::from_iter(uses("props").then(|| declare("props"))));
             let has_main = source == 0 && self.can_run() && !outline.has_bare_main();
-            clients::Fragment { outline, references: &references, config, has_main }
+            clients::Fragment { outline, references: &references, config, topics, has_main }
                 .add_clients(&mut context, &mut customs);
             if !context.members.is_empty() || uses(PROPERTIES_METHOD) {
                 context.members.push(declare(PROPERTIES_METHOD));
                 customs.takes_config = true;
             }
+            customs.takes_topics |= uses(TOPICS_METHOD);
             let others = NAMES.into_iter().skip_while(|name| *name != "log");
             context.has_arguments = uses("args") || (outline.main_class().is_some() && self.usage.reads_arguments);
             let others =
@@ -198,7 +222,8 @@ impl Analysis {
             context.members.extend(others.map(declare));
             let tests = self.tests.clone().filter(|_| source == 0);
             context.inserted.extend(tests.map(|code| (usize::MAX, Inserted::Statements(code))));
-            customs.names.extend(NAMES.into_iter().filter(|name| *name != PROPERTIES_METHOD && uses(name)));
+            let shown = NAMES.into_iter().filter(|name| ![PROPERTIES_METHOD, TOPICS_METHOD].contains(name));
+            customs.names.extend(shown.filter(|name| uses(name)));
             customs.contexts.push(context);
         }
         customs
@@ -206,12 +231,13 @@ impl Analysis {
 }
 
 /// A client has no value here.
-fn member(name: &str, outline: &Outline<'_>, config: &Config, runtime: Runtime) -> String {
+fn member(name: &str, outline: &Outline<'_>, config: &Config, topics: &ReadableTopics, runtime: Runtime) -> String {
     let is_jvm = runtime == Runtime::Jvm;
     match name {
         "props" => "static Properties props = customaryProperties();".to_owned(),
         "producer" | "consumer" => format!("static {} {name};", clients::customary_type(name)),
         PROPERTIES_METHOD => properties(config),
+        TOPICS_METHOD => topics_method(topics),
         "running" => running_flag(name, outline.has(&[name, "."]), true),
         "handle" => if is_jvm { JVM_HANDLE } else { HANDLE }.to_owned(),
         "db" => if is_jvm { JVM_DATABASE.trim_end() } else { DATABASE }.to_owned(),
@@ -237,8 +263,9 @@ fn properties(config: &Config) -> String {
 }
 
 /// The members of a file for a JVM that stand in for what an experiment supplies.
-pub(super) fn jvm_stand_ins(config: &Config) -> String {
-    [JVM_HANDLE, JVM_DATABASE, &properties(config), &properties(&Config::new())].join("\n")
+pub(super) fn jvm_stand_ins(config: &Config, topics: BTreeSet<String>) -> String {
+    let topics = [topics, BTreeSet::new()].map(|topics| topics_method(&ReadableTopics::Only(topics))).join("\n");
+    [JVM_HANDLE, JVM_DATABASE, &properties(config), &properties(&Config::new()), &topics].join("\n")
 }
 
 fn put(properties: &str, key: &str, value: &str) -> String {

@@ -37,6 +37,7 @@ const KNOWN_CALLS: [&str; 6] = [
 pub(crate) struct SuppliedName {
     pub name: String,
     pub is_from_earlier: bool,
+    pub invents_topic: bool,
     pub code: String,
 }
 
@@ -62,6 +63,8 @@ enum Origin {
     Usual,
     /// A value that must not decide a branch.
     Invented,
+    /// The same, with a topic's name.
+    InventedTopic,
     /// It only lets the compiler get further, and is offered to the reader.
     Placeholder,
 }
@@ -334,14 +337,16 @@ impl Supplier<'_> {
         let lines = analysis.usage.flow.deciding_lines(&is_ours);
         let deciding = Vec::from_iter(lines.into_iter().map(|line| self.declaration_at(0, line)));
         for (index, Declaration { name, candidate, error }) in self.declarations.iter().enumerate() {
+            let is_invented = matches!(candidate.origin, Origin::Invented | Origin::InventedTopic);
             let decides = deciding.contains(&Some(index));
             match (candidate.origin, error) {
-                (origin, Some(error)) if origin == Origin::Placeholder || (origin == Origin::Invented && decides) => {
+                (origin, Some(error)) if origin == Origin::Placeholder || (is_invented && decides) => {
                     lacking.push((error.clone(), Some(candidate.code.clone())));
                 }
                 (origin, _) => names.push(SuppliedName {
                     name: name.clone(),
                     is_from_earlier: matches!(origin, Origin::Earlier { .. }),
+                    invents_topic: origin == Origin::InventedTopic,
                     code: candidate.code.clone(),
                 }),
             }

@@ -176,7 +176,8 @@ impl<'a> Samples<'a> {
                 // What a method would compute or look up is not ours to invent.
                 _ if unresolved.is_method && !of.starts_with("ProducerRecord") => continue,
                 "empty" if self.is_filled(name) => (declaration(unresolved, of, value), Origin::Usual),
-                "invented" if self.is_filled(name) || (self.has_tests && !row.is_label()) => continue,
+                "invented" | "topic" if self.is_filled(name) || (self.has_tests && !row.is_label()) => continue,
+                "topic" => (declaration(unresolved, of, value), Origin::InventedTopic),
                 "invented" | "empty" => (declaration(unresolved, of, value), Origin::Invented),
                 _ => continue,
             };
@@ -225,7 +226,7 @@ impl<'a> Samples<'a> {
         let setting = key.as_deref().filter(|key| self.keys.is_known(key));
         let is_flag = !is_method && (is_named("running", name) || is_named(STOP_FLAGS, name));
         let (code, origin) = match role {
-            Role::Class => (self.constants(name)?, Origin::Invented),
+            Role::Class => self.constants(name)?,
             // A handler in its place would let any test pass.
             _ if *is_method && (name.starts_with("assert") || has("fail verify", name)) => {
                 (format!("import static org.junit.jupiter.api.Assertions.{name};"), Origin::Usual)
@@ -272,17 +273,21 @@ impl<'a> Samples<'a> {
     }
 
     /// A class that only names a logger, or has constants for topics, groups and addresses.
-    fn constants(&self, class: &str) -> Option<String> {
+    fn constants(&self, class: &str) -> Option<(String, Origin)> {
+        let mut origin = Origin::Invented;
         let (tokens, mut fields) = (&self.outline.tokens, Vec::new());
         for index in (0..tokens.len()).filter(|index| tokens[*index] == class) {
             let [_, ".", name, ..] = tokens[index..] else { return None };
             if name != "class" || !tokens[..index].ends_with(&["getLogger", "("]) {
                 let row = rows().find(|row| row.is_label() && is_named(row.words, name))?;
+                if row.kind == "topic" {
+                    origin = Origin::InventedTopic;
+                }
                 let field = self.filled(&format!("\n    static final String $N = {};", row.value), name);
                 fields.extend((!fields.contains(&field)).then_some(field));
             }
         }
-        Some(format!("static class {class} {{{}\n}}", fields.concat()))
+        Some((format!("static class {class} {{{}\n}}", fields.concat()), origin))
     }
 
     /// An object with each method that the listing calls on it.

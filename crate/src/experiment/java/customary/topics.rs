@@ -1,0 +1,46 @@
+//! The topics that a supplied consumer reads if its listing neither subscribes nor assigns.
+
+use crate::java::Reference;
+use crate::ordered::BTreeSet;
+use crate::script::program::string_literal;
+
+pub const TOPICS_METHOD: &str = "customaryTopics";
+pub const ALL_TOPICS: &str = r#"Pattern.compile(".*")"#;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ReadableTopics {
+    /// The cluster was started for the lab or chapter, so it has no other topics.
+    All,
+    /// The cluster may be shared, as with `--bootstrap` or a file for a JVM.
+    Only(BTreeSet<String>),
+}
+
+/// It returns a pattern, because a subscription by name would create a topic that a program has yet to create.
+pub fn topics_method(topics: &ReadableTopics) -> String {
+    let statement = match topics {
+        ReadableTopics::All => format!("return {ALL_TOPICS};"),
+        ReadableTopics::Only(names) if names.is_empty() => {
+            r#"throw new IllegalStateException("Name the topics to read here: return Pattern.compile(\"orders\");");"#
+                .to_owned()
+        }
+        ReadableTopics::Only(names) => {
+            let pattern = Vec::from_iter(names.iter().map(|name| escaped(name))).join("|");
+            format!("return Pattern.compile({});", string_literal(&pattern))
+        }
+    };
+    format!("static Pattern {TOPICS_METHOD}() {{\n    {statement}\n}}")
+}
+
+/// A program may name an invalid topic, such as `.*`.
+fn escaped(name: &str) -> String {
+    name.chars().flat_map(|c| r"\.+*?()|[]{}^$".contains(c).then_some('\\').into_iter().chain([c])).collect()
+}
+
+/// The topics that a program names as constants in its records, partitions and new topics.
+pub fn named_topics(references: &[Reference]) -> BTreeSet<String> {
+    let takes_topic = |it: &&Reference| {
+        let class = it.owner.strip_prefix("org.apache.kafka.").filter(|_| it.is_constructor());
+        matches!(class, Some("clients.producer.ProducerRecord" | "clients.admin.NewTopic" | "common.TopicPartition"))
+    };
+    references.iter().filter(takes_topic).filter_map(|it| it.arguments.first()?.clone()).collect()
+}
