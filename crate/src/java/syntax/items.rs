@@ -30,6 +30,11 @@ pub(crate) enum ItemKind<'a> {
     },
     /// The statement `name = …`.
     Assignment,
+    /// A condition tests the variable itself, or its `get()`.
+    Flag {
+        /// The value with which a loop continues, if the condition decides that.
+        continues_with: Option<bool>,
+    },
 }
 
 impl Item<'_> {

@@ -4,6 +4,7 @@ mod copied;
 mod declarations;
 mod erase;
 mod expressions;
+mod flags;
 mod implied;
 mod items;
 mod lexer;

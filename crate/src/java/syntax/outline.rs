@@ -139,6 +139,13 @@ impl<'a> Outline<'a> {
         0
     }
 
+    /// The name of the last method that begins before a position in its part. `None` among a fragment's own statements.
+    pub fn function_at(&self, at: Position) -> Option<&'a str> {
+        let earlier = self.items.iter().filter(|item| item.kind == ItemKind::Method && item.at <= at);
+        let last = earlier.max_by_key(|item| item.at)?;
+        (self.part_at(last.at) == self.part_at(at)).then_some(last.name)
+    }
+
     /// The variables and methods that stand directly in it.
     pub fn top_level(&self) -> impl Iterator<Item = &Item<'a>> {
         self.items

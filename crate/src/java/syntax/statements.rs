@@ -25,7 +25,9 @@ impl Parser<'_> {
     }
 
     pub(super) fn statement(&mut self) -> Parsed<Statement> {
-        Ok(Statement { at: self.at(), kind: self.nested(Self::statement_kind)? })
+        let statement = Statement { at: self.at(), kind: self.nested(Self::statement_kind)? };
+        self.add_flags(&statement.kind);
+        Ok(statement)
     }
 
     /// The body of an `if` or a loop.

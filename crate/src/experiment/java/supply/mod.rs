@@ -4,6 +4,7 @@
 //! [`earlier`] listing, and then the [`samples`] that suit its use. What it must not invent is only offered.
 
 mod earlier;
+mod flags;
 mod samples;
 
 use serde::Serialize;

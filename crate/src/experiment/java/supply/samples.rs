@@ -1,7 +1,8 @@
 //! Declarations that suit a name and its use. Most are the rows of `samples.txt`.
 
+use super::flags::flag;
 use super::{Candidate, Origin};
-use crate::experiment::java::customary::{running_flag, serializer_of};
+use crate::experiment::java::customary::serializer_of;
 use crate::experiment::java::settings::ClientKeys;
 use crate::java::{ItemKind, Outline, Role, Unresolved};
 use crate::script::program::string_literal;
@@ -14,7 +15,6 @@ const SUFFIXES: &str =
     "name names id list map set str string config url address port in out a b one two to commit num count";
 /// The last words of objects whose methods are handlers.
 const SERVICES: &str = "service dao repository repo handler processor mapper store database manager metrics";
-const STOP_FLAGS: &str = "closed closing stopped stop shutdown";
 
 #[derive(Clone, Copy)]
 struct Row {
@@ -160,6 +160,9 @@ impl<'a> Samples<'a> {
 
     /// The likeliest first.
     pub fn suiting(&self, unresolved: &Unresolved) -> Vec<Candidate> {
+        if let Some(flag) = flag(self.outline, unresolved) {
+            return vec![flag];
+        }
         let mut all = Vec::from_iter(self.special(unresolved));
         if matches!(unresolved.role, Role::Statement | Role::Updated | Role::Class) {
             return all;
@@ -224,7 +227,6 @@ impl<'a> Samples<'a> {
     fn special(&self, unresolved: &Unresolved) -> Option<Candidate> {
         let Unresolved { name, role, wanted, key, is_method, .. } = unresolved;
         let setting = key.as_deref().filter(|key| self.keys.is_known(key));
-        let is_flag = !is_method && (is_named("running", name) || is_named(STOP_FLAGS, name));
         let (code, origin) = match role {
             Role::Class => self.constants(name)?,
             // A handler in its place would let any test pass.
@@ -232,9 +234,6 @@ impl<'a> Samples<'a> {
                 (format!("import static org.junit.jupiter.api.Assertions.{name};"), Origin::Usual)
             }
             Role::Statement if !self.has_tests => (format!("static {}", handler(name, "")), Origin::Usual),
-            _ if is_flag => {
-                (running_flag(name, self.outline.has(&[name, "."]), is_named("running", name)), Origin::Usual)
-            }
             _ if *is_method => return None,
             Role::Updated => (declaration(unresolved, wanted.first()?, "0"), Origin::Invented),
             Role::Argument(_) => match (setting, wanted.iter().find(|of| of.ends_with("Options"))) {
@@ -269,7 +268,7 @@ impl<'a> Samples<'a> {
             }
             _ => return None,
         };
-        Some(Candidate { code, origin, is_certain: *role == Role::Statement || is_named(SERVICES, name) || is_flag })
+        Some(Candidate { code, origin, is_certain: *role == Role::Statement || is_named(SERVICES, name) })
     }
 
     /// A class that only names a logger, or has constants for topics, groups and addresses.

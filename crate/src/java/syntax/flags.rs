@@ -1,0 +1,64 @@
+//! Finds the variables that conditions test, and which of their values keeps a loop running.
+
+use super::tree::{Constant, Expression, ExpressionKind, Statement, StatementKind, Unary};
+use super::{Item, ItemKind, Parser};
+use crate::java::bytecode::{Operator, Primitive};
+
+fn statements_of(body: &Statement) -> &[Statement] {
+    if let StatementKind::Block(all) = &body.kind { all } else { std::slice::from_ref(body) }
+}
+
+fn leaves_loop(branch: &Statement) -> bool {
+    statements_of(branch)
+        .last()
+        .is_some_and(|last| matches!(last.kind, StatementKind::Break(_) | StatementKind::Return(_)))
+}
+
+impl Parser<'_> {
+    pub(super) fn add_flags(&mut self, statement: &StatementKind) {
+        match statement {
+            _ if self.items.is_none() => {}
+            StatementKind::If { condition, .. } => self.add_flags_of(condition, None),
+            StatementKind::Loop { condition, body, .. } => {
+                condition.iter().for_each(|condition| self.add_flags_of(condition, Some(true)));
+                for inner in statements_of(body) {
+                    if let StatementKind::If { condition, then, .. } = &inner.kind
+                        && leaves_loop(then)
+                    {
+                        self.add_flags_of(condition, Some(false));
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// `continues_with` is the value of the condition with which a loop continues.
+    fn add_flags_of(&mut self, condition: &Expression, continues_with: Option<bool>) {
+        match &condition.kind {
+            ExpressionKind::Name(_) => {
+                let name = self.token(self.tokens.partition_point(|token| token.at < condition.at)).text;
+                let kind = ItemKind::Flag { continues_with };
+                let item = Item { name, at: condition.at, kind, code: name, depth: self.depth + 1 };
+                self.items.iter_mut().for_each(|items| items.push(item));
+            }
+            ExpressionKind::Call { receiver: Some(receiver), name, arguments, .. }
+                if &**name == "get" && arguments.is_empty() =>
+            {
+                self.add_flags_of(receiver, continues_with)
+            }
+            ExpressionKind::Unary(Unary::Not, inner) => self.add_flags_of(inner, continues_with.map(|value| !value)),
+            ExpressionKind::ShortCircuit { left, right, .. } => {
+                self.add_flags_of(left, continues_with);
+                self.add_flags_of(right, continues_with);
+            }
+            ExpressionKind::Binary(operator @ (Operator::Equal | Operator::NotEqual), left, right) => {
+                if let ExpressionKind::Constant(Constant::Number(Primitive::Boolean, constant)) = &right.kind {
+                    let negates = *constant != (*operator == Operator::Equal).into();
+                    self.add_flags_of(left, continues_with.map(|value| value != negates));
+                }
+            }
+            _ => {}
+        }
+    }
+}
