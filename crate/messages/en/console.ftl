@@ -51,6 +51,7 @@ correction-consumer-group = this is a consumer group: its tools are `kafka-consu
 correction-group-has-members = the group has members: close its consumers first, in their menus or with Ctrl-C
 correction-replication-factor = the replication factor can be at most { $brokers } here, unless you add brokers
 correction-topic-configs = in Kafka 4, only `kafka-configs` changes a topic's settings
+correction-leaves-out = the correction leaves out `--{ $flag }`
 correction-broker-ids = the brokers here have the ids { $ids }
 correction-similar-topic = there is a topic `{ $similar }`
 correction-similar-group = there is a group `{ $similar }`

@@ -11,9 +11,12 @@ tool-only-one-consumer = Remove it: there is only one consumer.
 tool-share-group-start = Use kafka-configs --group ID --alter --add-config share.auto.offset.reset=earliest before the group first reads.
 tool-group-config = { $key } is a group config. Use kafka-configs --group ID --alter --add-config { $key }=VALUE.
 tool-renamed-class = Kafka 4 has no class { $class }. Use { $current } instead.
-tool-not-formatter-property = { $name } is not a formatter property. Consumer configuration goes in --command-property.
+tool-not-formatter-property = `{ $name }` is ignored, as in Kafka: it is not a formatter property, and the consumer's settings go in --command-property
+tool-deserializer-property = steplog does not support a deserializer's own properties. Leave out { $name }.
+tool-not-reader-property = `{ $name }` is ignored, as in Kafka: it is not a reader property, and the producer's settings go in --command-property
 tool-counts-as-false = `{ $key }={ $value }` counts as false: write `{ $key }=true` to turn it on
 tool-ignored-key = `{ $name }` is ignored, because no client has that key
+tool-ignored-pair = `{ $name }` is ignored, as in Kafka: this tool's client has no such key
 
 ## What Kafka's tools have and ours lack
 

@@ -51,6 +51,7 @@ correction-consumer-group = 这是消费组：请使用 `kafka-consumer-groups` 
 correction-group-has-members = 组里还有成员：请先在消费者的菜单里或用 Ctrl-C 关闭它们
 correction-replication-factor = 集群只有 { $brokers } 个 broker，副本数不能超过它；需要更多副本请先添加 broker
 correction-topic-configs = Kafka 4 只能用 `kafka-configs` 修改 topic 的配置
+correction-leaves-out = 更正后的命令去掉了 `--{ $flag }`
 correction-broker-ids = 这里的 broker id 是 { $ids }
 correction-similar-topic = 有一个名字相近的 topic `{ $similar }`
 correction-similar-group = 有一个名字相近的组 `{ $similar }`

@@ -11,9 +11,12 @@ tool-only-one-consumer = 现在只有一种消费者，请删掉这个选项。
 tool-share-group-start = 请在共享组首次读取之前运行 kafka-configs --group ID --alter --add-config share.auto.offset.reset=earliest。
 tool-group-config = { $key } 是组的配置项，请使用 kafka-configs --group ID --alter --add-config { $key }=VALUE。
 tool-renamed-class = Kafka 4 没有 { $class } 这个类，请改用 { $current }。
-tool-not-formatter-property = { $name } 不是 formatter 的属性。消费者的配置请写在 --command-property 里。
+tool-not-formatter-property = `{ $name }` 不是 formatter 的属性，和 Kafka 一样将其忽略；消费者的配置请写在 --command-property 里
+tool-deserializer-property = steplog 不支持反序列化器自己的属性。请去掉 { $name }。
+tool-not-reader-property = `{ $name }` 不是 reader 的属性，和 Kafka 一样将其忽略；生产者的配置请写在 --command-property 里
 tool-counts-as-false = `{ $key }={ $value }` 会被当作 false：要启用它，请写 `{ $key }=true`
 tool-ignored-key = `{ $name }` 不是客户端的配置项，已忽略
+tool-ignored-pair = 这个工具的客户端没有配置项 `{ $name }`，和 Kafka 一样将其忽略
 
 ## What Kafka's tools have and ours lack
 

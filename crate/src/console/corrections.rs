@@ -7,7 +7,7 @@ use super::commands::Call;
 use super::files::Files;
 use super::outcome::{Offer, Outcome};
 use super::placeholders::{is_placeholder, is_placeholder_of};
-use super::spelling::{BOOTSTRAP, topic_configs_as_configs_tool, update_flags};
+use super::spelling::{BOOTSTRAP, split_topic_configs, update_flags};
 use super::{Arguments, Cluster};
 use crate::controller::check_topic_name;
 use crate::message::message;
@@ -68,7 +68,8 @@ impl Corrector<'_> {
         given: Option<&Arguments>,
     ) -> Outcome {
         let (mut program, mut outcome) = (program.to_owned(), Outcome::default());
-        update_flags(kind, &mut arguments);
+        let left_out = update_flags(kind, &mut arguments);
+        outcome.hints.extend(left_out.iter().map(|flag| message!("correction-leaves-out", flag)));
         self.fill_placeholders(kind, &mut arguments, &mut outcome);
         self.correct_files(kind, &mut arguments, &mut outcome);
         let brokers = self.cluster.experiment().brokers().count();
@@ -77,13 +78,18 @@ impl Corrector<'_> {
             outcome.hints.push(message!("correction-replication-factor", brokers));
         }
         self.correct_broker_ids(kind, &mut arguments, &mut outcome);
-        let first = if kind == ToolKind::ConsoleShareConsumer && arguments.has("from-beginning") {
+        let mut first = if kind == ToolKind::ConsoleShareConsumer && arguments.has("from-beginning") {
             Some(configure_share_group(&mut arguments))
         } else {
             self.provide_topic(kind, &mut arguments, &mut outcome)
                 .or_else(|| self.provide_group(kind, &arguments, &mut outcome))
         };
-        if kind == ToolKind::Topics && arguments.has("alter") && topic_configs_as_configs_tool(&mut arguments) {
+        if kind == ToolKind::Topics
+            && let Some(rest) = split_topic_configs(&mut arguments)
+        {
+            if rest.has("partitions") {
+                first = Some(Vec::from_iter(first.into_iter().chain([rest.after(&program)])).join(" && "));
+            }
             "kafka-configs.sh".clone_into(&mut program);
             outcome.hints.push(message!("correction-topic-configs"));
         }
@@ -234,6 +240,7 @@ impl Corrector<'_> {
             let flag = arguments.flags().find(|(.., value)| *value == Some(&path)).map(|(_, flag, _)| flag.to_owned());
             if let Some(flag) = flag.filter(|_| file_kind == FileKind::Properties && (is_secured || text.is_none())) {
                 arguments.replace(&flag, &[]);
+                outcome.hints.push(message!("correction-leaves-out", flag));
             }
         }
     }

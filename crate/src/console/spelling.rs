@@ -29,8 +29,9 @@ const REMOVED: [(&str, &str); 12] = [
     ("broker-info", ""),
 ];
 
-/// Replaces the flags and classes that Kafka 4 lacks, and misspelled flags.
-pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) {
+/// Replaces the flags and classes that Kafka 4 lacks, and misspelled flags. Returns the flags that it has left out.
+pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) -> Vec<String> {
+    let mut left_out = Vec::new();
     if kind == ToolKind::Kcat {
         let has_property =
             arguments.pairs(&["X"]).keys().any(|key| key.contains("bootstrap") || key.contains("broker.list"));
@@ -38,8 +39,12 @@ pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) {
             arguments.replace("F", &[]);
             arguments.0.splice(..0, ["-b", BOOTSTRAP[1]].map(Field::new));
         }
-        return;
+        return left_out;
     }
+    let mut leave_out = |arguments: &mut Arguments, flag: &str| {
+        left_out.extend(arguments.has(flag).then(|| flag.to_owned()));
+        arguments.replace(flag, &[]);
+    };
     let known = kind.flags();
     repair_words(arguments, &known);
     rejoin_values(arguments, &known);
@@ -52,7 +57,7 @@ pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) {
                 let words: &[&str] = if arguments.has("bootstrap-server") { &[] } else { &BOOTSTRAP };
                 arguments.replace(flag, words);
             }
-            Some((_, "")) => arguments.replace(flag, &[]),
+            Some((_, "")) => leave_out(arguments, flag),
             Some((_, successor)) => arguments.rename(flag, successor),
             // A subcommand.
             None if known.iter().any(|known| known == flag) => arguments.rename(flag, flag),
@@ -81,7 +86,7 @@ pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) {
             ToolKind::ConsumerGroups | ToolKind::ShareGroups => &["all-topics", "topic"],
             _ => &[],
         };
-        of_other_actions.iter().for_each(|flag| arguments.replace(flag, &[]));
+        of_other_actions.iter().for_each(|flag| leave_out(arguments, flag));
     }
     let is_valid =
         |addresses: &str| addresses.split(',').all(|one| Address::parse(one).is_ok() && !is_placeholder(one));
@@ -98,9 +103,10 @@ pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) {
         if class.starts_with("kafka.") {
             arguments.replace("formatter", &["--formatter", &format!("org.apache.kafka.tools.consumer.{name}")]);
         } else {
-            arguments.replace("formatter", &[]);
+            leave_out(arguments, "formatter");
         }
     }
+    left_out
 }
 
 /// A flag that another one requires, with its value.
@@ -148,17 +154,15 @@ fn remove_remark(kind: ToolKind, arguments: &mut Arguments) {
     }
 }
 
-/// Kafka ignores a property that its line reader lacks, so tutorials have misspelled ones, and those of the producer.
+/// Kafka ignores a property that its line reader lacks, so tutorials have misspelled ones.
 fn correct_reader_properties(arguments: &mut Arguments) {
     for (index, flag, pair) in arguments.clone().flags() {
         let ("property" | "reader-property", Some((key, value))) = (flag, pair.and_then(|pair| pair.split_once('=')))
         else {
             continue;
         };
-        match nearest_within(key, READER_PROPERTIES, 2) {
-            Some(meant) if meant == key => {}
-            Some(meant) => arguments.0[index + 1] = Field::new(&format!("{meant}={value}")),
-            None => arguments.0[index] = Field::new("--command-property"),
+        if let Some(meant) = nearest_within(key, READER_PROPERTIES, 2).filter(|meant| *meant != key) {
+            arguments.0[index + 1] = Field::new(&format!("{meant}={value}"));
         }
     }
 }
@@ -178,20 +182,25 @@ pub(super) fn rejoin_values(arguments: &mut Arguments, subcommands: &[String]) {
 }
 
 /// Turns the arguments of `kafka-topics --alter` into those of `kafka-configs`, if they change settings.
-pub(super) fn topic_configs_as_configs_tool(arguments: &mut Arguments) -> bool {
+/// Returns what remains for `kafka-topics`.
+pub(super) fn split_topic_configs(arguments: &mut Arguments) -> Option<Arguments> {
     let enclosed = |(key, value): (String, String)| match value.contains(',') {
         true => format!("{key}=[{value}]"),
         false => format!("{key}={value}"),
     };
     let added = arguments.pairs(&["config"]).into_iter().map(enclosed).collect::<Vec<_>>().join(",");
     let deleted = arguments.values("delete-config").join(",");
-    if added.is_empty() && deleted.is_empty() {
-        return false;
+    if !arguments.has("alter") || (added.is_empty() && deleted.is_empty()) {
+        return None;
     }
+    let mut rest = arguments.clone();
+    rest.replace("config", &[]);
+    rest.replace("delete-config", &[]);
     arguments.replace("config", &["--add-config", &added]);
     arguments.replace("delete-config", &["--delete-config", &deleted]);
     arguments.replace("partitions", &[]);
+    arguments.replace("replica-assignment", &[]);
     arguments.rename("topic", "--entity-name");
     arguments.push(&["--entity-type", "topics"]);
-    true
+    Some(rest)
 }

@@ -1,5 +1,6 @@
 //! The file of `--command-config`. As in Kafka, one file serves every tool: each client takes its own keys from it.
 
+use super::ToolKind;
 use super::console::{Console, Invocation, Properties, Step};
 use crate::client::config::KnownKey;
 use crate::client::{AdminConfig, ConsumerSettings, ProducerSettings};
@@ -10,20 +11,38 @@ use crate::spelling::nearest_within;
 const FILE_FLAGS: [&str; 5] =
     ["command-config", "admin.config", "producer.config", "consumer.config", "consumer-config"];
 
+const PAIR_FLAGS: [&str; 4] = ["command-property", "producer-property", "consumer-property", "producer-props"];
+
 /// Kafka's tools replace these with their own classes.
 const SERDE_KEYS: [&str; 4] = ["key.serializer", "value.serializer", "key.deserializer", "value.deserializer"];
 
+impl ToolKind {
+    /// The keys that its `--command-property` can set.
+    pub(crate) fn client_keys(self) -> Vec<KnownKey> {
+        match self {
+            ToolKind::ConsoleProducer | ToolKind::ProducerPerfTest => ProducerSettings::known_keys(),
+            _ => ConsumerSettings::known_keys(),
+        }
+    }
+}
+
 impl Invocation {
-    /// The file's values for these keys, overridden by all `key=value` pairs of `pair_flags`.
+    /// The file's values for these keys, overridden by their `key=value` pairs of `pair_flags`.
     pub fn client_properties(&self, keys: &[KnownKey], pair_flags: &[&str]) -> Step<Properties> {
         let (mut properties, pairs) = (self.properties(&FILE_FLAGS, pair_flags)?, self.properties(&[], pair_flags)?);
         properties.retain(|name, _| keys.iter().any(|key| key.name == name && !SERDE_KEYS.contains(&key.name)));
-        properties.extend(pairs);
+        properties.extend(pairs.into_iter().filter(|(name, _)| keys.iter().any(|key| key.name == name)));
         Ok(properties)
     }
 
-    /// Names the file's keys that no client has, since one may be misspelled.
-    pub fn warn_of_unknown_keys(&self, console: &mut Console) {
+    /// Names the keys that have no effect, since one may be misspelled. A file may have those of any client.
+    pub fn warn_of_unknown_keys(&self, kind: ToolKind, console: &mut Console) {
+        for name in self.properties(&[], &PAIR_FLAGS).unwrap_or_default().keys() {
+            let nearest = nearest_within(name, kind.client_keys().iter().map(|key| key.name), 2);
+            if nearest != Some(name) {
+                console.hint(message!("tool-ignored-pair", name).suggesting(name, nearest));
+            }
+        }
         let Some(file) = self.properties(&FILE_FLAGS, &[]).ok().filter(|file| !file.is_empty()) else { return };
         let keys = [AdminConfig::known_keys(), ProducerSettings::known_keys(), ConsumerSettings::known_keys()].concat();
         for name in file.keys().filter(|name| keys.iter().all(|key| key.name != *name)) {

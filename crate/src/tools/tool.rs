@@ -155,7 +155,7 @@ impl Tool {
             return Err(Stop::Pending);
         }
         let invocation = Invocation { args: args.to_vec(), options, environment: environment.clone() };
-        invocation.warn_of_unknown_keys(console);
+        invocation.warn_of_unknown_keys(kind, console);
         invocation.warn_of_invalid_booleans(console);
         Ok(invocation)
     }

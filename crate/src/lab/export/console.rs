@@ -104,7 +104,7 @@ impl Export<'_> {
             },
         );
         let mut config = arguments.pairs(&["command-property", "producer-property", "consumer-property"]);
-        config.remove("bootstrap.servers");
+        config.retain(|name, _| name != "bootstrap.servers" && kind.client_keys().iter().any(|key| key.name == name));
         let (control, client, tool_input) = match kind {
             ToolKind::Topics if arguments.has("create") => {
                 let (partitions, replication_factor) =

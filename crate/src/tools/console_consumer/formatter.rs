@@ -6,7 +6,7 @@ use super::coordinator_records::CoordinatorRecords;
 use crate::message::{Message, message};
 use crate::node::{ConsumerRecord, Exception, FetchedBatch};
 use crate::record::{Batch, TimestampType};
-use crate::tools::console::{Invocation, Properties, Step, is_true};
+use crate::tools::console::{Console, Invocation, Properties, Step, is_true};
 use crate::tools::record_types::{Coordinator, GROUP_METADATA};
 
 const PACKAGE: &str = "org.apache.kafka.tools.consumer";
@@ -29,7 +29,7 @@ pub enum Formatter {
 }
 
 impl Formatter {
-    pub fn new(invocation: &Invocation) -> Step<Formatter> {
+    pub fn new(invocation: &Invocation, console: &mut Console) -> Step<Formatter> {
         let mut properties = invocation.properties(&["formatter-config"], &["formatter-property", "property"])?;
         for (flag, key) in [("key-deserializer", "key.deserializer"), ("value-deserializer", "value.deserializer")] {
             if let Some(class) = invocation.options.value(flag) {
@@ -40,7 +40,7 @@ impl Formatter {
         let name = class.and_then(|class| class.rsplit(['.', '$']).next()).unwrap_or("DefaultMessageFormatter");
         let records = |coordinator, types| Formatter::Coordinator(CoordinatorRecords(coordinator, types));
         let formatter = match name {
-            "DefaultMessageFormatter" => Formatter::Default(Box::new(DefaultFormatter::new(properties)?)),
+            "DefaultMessageFormatter" => Formatter::Default(Box::new(DefaultFormatter::new(properties, console)?)),
             "OffsetsMessageFormatter" => records(Coordinator::Group, 0..=1),
             "GroupMetadataMessageFormatter" => records(Coordinator::Group, GROUP_METADATA..=GROUP_METADATA),
             "ShareGroupMessageFormatter" => records(Coordinator::Group, 10..=15),
@@ -145,7 +145,7 @@ pub struct DefaultFormatter {
 }
 
 impl DefaultFormatter {
-    fn new(mut properties: Properties) -> Result<DefaultFormatter, Message> {
+    fn new(mut properties: Properties, console: &mut Console) -> Result<DefaultFormatter, Message> {
         let mut is_printed =
             |name: &str| properties.remove(name).map_or(name == "print.value", |value| is_true(&value));
         let columns = COLUMNS.into_iter().filter(|(name, _)| is_printed(name)).map(|(_, column)| column).collect();
@@ -162,10 +162,14 @@ impl DefaultFormatter {
             value: value?,
             headers: headers?,
         };
-        match properties.keys().next() {
-            Some(name) => Err(message!("tool-not-formatter-property", name)),
-            None => Ok(formatter),
+        for name in properties.keys() {
+            // Kafka passes these on to the deserializer, so they do change its output.
+            if name.contains(".deserializer.") {
+                return Err(message!("tool-deserializer-property", name));
+            }
+            console.hint(message!("tool-not-formatter-property", name));
         }
+        Ok(formatter)
     }
 
     fn write(&self, delivery: Delivery<'_>, out: &mut Vec<u8>) -> Result<(), Exception> {

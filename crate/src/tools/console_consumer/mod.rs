@@ -90,7 +90,7 @@ impl ConsoleConsumer {
         console: &Console,
     ) -> Step<ConsoleConsumer> {
         let options = &invocation.options;
-        let formatter = Formatter::new(invocation)?;
+        let formatter = Formatter::new(invocation, console)?;
         let limit = |flag| options.number::<i64>(flag).map(|limit| limit.and_then(|limit| u64::try_from(limit).ok()));
         let (max_messages, timeout_ms) = (limit("max-messages")?, limit("timeout-ms")?);
         Ok(ConsoleConsumer {

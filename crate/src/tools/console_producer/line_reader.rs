@@ -2,8 +2,10 @@
 
 use bytes::Bytes;
 
+use crate::message::message;
 use crate::node::{Exception, ProducerRecord};
-use crate::tools::console::{Properties, Step, is_true};
+use crate::spelling::nearest_within;
+use crate::tools::console::{Console, Properties, Step, is_true};
 
 pub(crate) const READER_PROPERTIES: [&str; 8] = [
     "parse.key",
@@ -35,17 +37,16 @@ fn error(message: String) -> Exception {
 }
 
 impl LineReader {
-    pub fn new(topic: &str, mut properties: Properties) -> Step<LineReader> {
+    pub fn new(topic: &str, mut properties: Properties, console: &mut Console) -> Step<LineReader> {
         let [switches @ .., null_marker, key, headers_end, headers, headers_key] = READER_PROPERTIES;
         let [parse_key, parse_headers, ignore_error] =
             switches.map(|name| properties.remove(name).is_some_and(|value| is_true(&value)));
         let null_marker = properties.remove(null_marker);
         let separators = [(key, "\t"), (headers_end, "\t"), (headers, ","), (headers_key, ":")]
             .map(|(name, default)| (name, properties.remove(name).unwrap_or_else(|| default.to_owned())));
-        if let Some(name) = properties.keys().next() {
-            return Err(
-                format!("{name} is not a reader property. Producer configuration goes in --command-property.").into()
-            );
+        for name in properties.keys() {
+            let nearest = nearest_within(name, READER_PROPERTIES, 2);
+            console.hint(message!("tool-not-reader-property", name).suggesting(name, nearest));
         }
         for (first, second) in [(1, 2), (1, 3), (2, 3)].map(|(first, second)| (&separators[first], &separators[second]))
         {

@@ -93,8 +93,8 @@ impl ConsoleProducer {
             }
         }
         let settings = ProducerSettings::parse(&config(invocation)?)?;
-        let reader =
-            LineReader::new(topic, invocation.properties(&["reader-config"], &["reader-property", "property"])?)?;
+        let properties = invocation.properties(&["reader-config"], &["reader-property", "property"])?;
+        let reader = LineReader::new(topic, properties, console)?;
         Ok(ConsoleProducer {
             client: Embedded::producer("console-producer", settings, invocation.environment.seed),
             reader,
