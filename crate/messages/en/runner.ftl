@@ -69,6 +69,8 @@ activity-records = { $count ->
    *[other] { $count } records
     }
 activity-sent = Sent { $records } to `{ $subject }`
+activity-aborted = Sent { $records } to `{ $subject }`, and aborted the transaction
+activity-uncommitted = Sent { $records } to `{ $subject }` in a transaction without a successful commit
 activity-send-failed = Failed to send { $records } to `{ $subject }`
 activity-received = Received { $records } from `{ $subject }`
 activity-succeeded = `{ $subject }` succeeded

@@ -58,6 +58,8 @@ run-mode-plain-topics-left = 集群中遗留的 topic：{ $topics }
 
 activity-records = { $count } 条消息
 activity-sent = 向 `{ $subject }` 发送了 { $records }
+activity-aborted = 向 `{ $subject }` 发送了 { $records }，随后中止了事务
+activity-uncommitted = 在没有成功提交的事务中向 `{ $subject }` 发送了 { $records }
 activity-send-failed = 发往 `{ $subject }` 的 { $records }发送失败
 activity-received = 从 `{ $subject }` 收到了 { $records }
 activity-succeeded = `{ $subject }` 成功

@@ -1,6 +1,7 @@
 // Selects a run's counters: the lesson's own, or the most telling totals of an experiment that has none.
 
 import type { Outcome as EngineOutcome, Reading, Totals } from "../engine/index.js";
+import { clusterMessages } from "../messages/cluster.js";
 import { labMessages, type LabMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 
@@ -38,15 +39,19 @@ export function readingsOf(
   language: Language,
   also?: Outcome,
 ): LabeledReading[] {
+  const text = labMessages[language];
+  // A reader can set acks=0 in any lesson, so this applies to an author's label too.
+  const hasAcksZero = totals.hasAcksZero || also?.totals.hasAcksZero;
+  const corrected = (label: string): string =>
+    hasAcksZero && label === text.totals.acknowledged ? clusterMessages[language].reportedAsSent : label;
   if (counters.length > 0)
     return counters.map(({ label, value, labeled, alarm }) => ({
-      label: label[language],
+      label: corrected(label[language]),
       value: labeled?.[language] ?? value,
       alarm: alarm && typeof value === "number" && value > 0,
     }));
-  const text = labMessages[language];
   return [...new Set([...totalsShown(totals), ...(also ? totalsShown(also.totals) : [])])].map((name) => ({
-    label: hasRealClients && name === "duplicates" ? text.possiblyDuplicated : text.totals[name],
+    label: hasRealClients && name === "duplicates" ? text.possiblyDuplicated : corrected(text.totals[name]),
     value: totals[name],
     alarm: ALARMS.includes(name) && (totals[name] ?? 0) > 0,
   }));

@@ -139,7 +139,7 @@ fn client(view: &ClientView, cells: CellText) -> Vec<String> {
     let lists = [
         ("buffered", &view.buffered),
         ("in flight", &view.in_flight),
-        ("acknowledged", &view.acknowledged),
+        (if view.acks.as_deref() == Some("0") { "reported as sent" } else { "acknowledged" }, &view.acknowledged),
         ("failed", &view.failed),
         ("received", &view.received),
     ];

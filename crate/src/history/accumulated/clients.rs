@@ -13,7 +13,7 @@ use crate::history::recording::{Processing, Recording};
 use crate::lab::Lab;
 use crate::node::{
     CallId, Command, ConsumerRecord, EffectKind, Input, Instant, Note, RawResponse, RebalanceEvent, Reply,
-    TopicPartition,
+    TopicPartition, TransactionCommand,
 };
 use crate::ordered::BTreeMap;
 use crate::runner::ProcessedRecord;
@@ -53,6 +53,10 @@ pub(crate) struct ClientHistory {
     pub records: ClientRecords,
     client_id: String,
     acks_all: bool,
+    acks_zero: bool,
+    transactional_id: Option<String>,
+    /// Its last call that begins or ends a transaction, and whether that begins one.
+    transaction_call: Option<(CallId, bool)>,
     closing: Option<CallId>,
     /// Send ids by call.
     pub(super) sends: BTreeMap<CallId, usize>,
@@ -122,6 +126,13 @@ pub(crate) struct Processed {
 /// `acks` as `0`, `1` or `all`.
 pub(crate) fn acks(config: &BTreeMap<String, String>) -> &str {
     config.get("acks").map(|acks| acks.trim()).filter(|acks| matches!(*acks, "0" | "1")).unwrap_or("all")
+}
+
+impl ClientHistory {
+    fn set_acks(&mut self, config: &BTreeMap<String, String>) {
+        self.acks_all = acks(config) == "all";
+        self.acks_zero = acks(config) == "0";
+    }
 }
 
 impl Received {
@@ -202,18 +213,29 @@ impl History {
 
     pub(super) fn configure(&mut self, client: usize, config: &BTreeMap<String, String>) {
         let Some(client) = self.clients.get_mut(client) else { return };
-        client.acks_all = acks(config) == "all";
+        client.set_acks(config);
+        client.transactional_id = config.get("transactional.id").cloned();
         config.get("client.id").into_iter().for_each(|id| client.client_id.clone_from(id));
     }
 
     pub(super) fn restart(&mut self, client: usize) {
         let Some(client) = self.clients.get_mut(client) else { return };
-        let ClientHistory { restarts, records, client_id, acks_all, sends, .. } = std::mem::take(client);
+        let ClientHistory { restarts, records, client_id, acks_all, acks_zero, transactional_id, sends, .. } =
+            std::mem::take(client);
         for id in sends.into_values() {
             self.sends.set_pending_state(&[id], SendState::Abandoned);
         }
         let restarts = restarts + 1;
-        *client = ClientHistory { is_active: true, restarts, records, client_id, acks_all, ..Default::default() };
+        *client = ClientHistory {
+            is_active: true,
+            restarts,
+            records,
+            client_id,
+            acks_all,
+            acks_zero,
+            transactional_id,
+            ..Default::default()
+        };
     }
 
     pub(super) fn client_event(&mut self, client: usize, event: &Event, recording: &Recording) {
@@ -244,13 +266,18 @@ impl History {
                     client.acks_all,
                     is_scripted && !self.is_summarized,
                 );
+                self.sends.has_acks_zero |= client.acks_zero;
                 client.sends.insert(call, id);
                 client.records.meters.add(&record.topic, at, 1);
             }
             Command::Close { .. } => client.closing = Some(call),
             Command::Assign { partitions } => client.assigned = partitions.clone(),
             Command::Subscribe { .. } | Command::Unsubscribe => client.assigned.clear(),
-            Command::Configure { keys, .. } => client.acks_all = acks(keys) == "all",
+            Command::Configure { keys, .. } => client.set_acks(keys),
+            Command::Transaction(TransactionCommand::Begin) => client.transaction_call = Some((call, true)),
+            Command::Transaction(TransactionCommand::Commit | TransactionCommand::Abort) => {
+                client.transaction_call = Some((call, false))
+            }
             _ => {}
         }
     }
@@ -317,7 +344,14 @@ impl History {
             }
             Reply::Rebalance { partitions, .. } => client.revoked.retain(|revoked| !partitions.contains(revoked)),
             Reply::Offsets(_) => client.error = None,
-            Reply::Done => client.is_closed |= client.closing == Some(call),
+            Reply::Done => {
+                client.is_closed |= client.closing == Some(call);
+                match (&client.transactional_id, client.transaction_call.filter(|(last, _)| *last == call)) {
+                    (Some(id), Some((_, true))) => _ = self.begun_transactions.insert(id.clone()),
+                    (Some(id), Some((_, false))) => _ = self.begun_transactions.remove(id),
+                    _ => {}
+                }
+            }
             _ => {}
         }
     }

@@ -70,6 +70,8 @@ pub(crate) struct History {
     pub quorum: (i32, Option<i32>),
     /// Frames that were held or lost in the network.
     pub frame_faults: BTreeSet<WriteId>,
+    /// The transactional ids whose producer has begun a transaction that the coordinator does not know of yet.
+    pub begun_transactions: BTreeSet<String>,
     terminals: BTreeMap<ProcessId, TerminalHistory>,
     /// By group.
     group_processed: BTreeMap<String, ProcessedOffsets>,
@@ -205,6 +207,12 @@ impl History {
                     if *epoch > self.quorum.0 || has_resigned || (*epoch == self.quorum.0 && *leader == Some(node)) {
                         self.quorum = (*epoch, *leader);
                     }
+                }
+                // The previous transaction may complete after the next has begun.
+                Note::TransactionStateChanged { transactional_id, state, .. }
+                    if matches!(&**state, "Ongoing" | "Empty") =>
+                {
+                    self.begun_transactions.remove(transactional_id);
                 }
                 Note::MemberJoined { .. } | Note::MemberAssigned { .. } => self.member_note(note),
                 note => _ = self.partition_note(node, note),

@@ -27,6 +27,8 @@ pub(crate) struct Sends {
     older: (usize, usize),
     /// How many acknowledged sends that are only counted never reached a log, and how many of those had acks=all.
     pub never_appended: (usize, usize),
+    /// Whether one had acks=0, so that its success is no acknowledgement.
+    pub has_acks_zero: bool,
     /// The first send of each value, key and topic.
     originals: BTreeMap<(Option<Bytes>, Option<Bytes>, String), usize>,
     /// The batches of each Produce request. Shared with checkpoints.

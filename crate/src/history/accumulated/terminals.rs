@@ -58,7 +58,9 @@ impl History {
                 Note::RequestSent { batches, .. } if !batches.is_empty() => {
                     // A request's bytes are the effect after its note.
                     let request = WriteId { ordinal: event.id.ordinal, effect: index + 1 };
-                    let acks_all = requested_acks(event, request.effect) == Some(-1);
+                    let acks = requested_acks(event, request.effect);
+                    let acks_all = acks == Some(-1);
+                    self.sends.has_acks_zero |= acks == Some(0);
                     let batches: Vec<_> =
                         batches.iter().filter_map(|batch| Some(terminal.batches.get(batch)?.0.clone())).collect();
                     batches.iter().for_each(|batch| self.sends.update(&batch.sends, |send| send.acks_all = acks_all));

@@ -66,7 +66,7 @@ fn counts(experiment: &Experiment) -> Vec<Fact> {
     let count = |ids| Expr::Call(Function::Count, vec![Expr::Ids(ids)]);
     let mut counts = vec![
         ("sent", "records sent", "发送的消息数", count(Ids::Sent)),
-        ("acknowledged", "sends acknowledged", "已确认的发送数", count(Ids::Ok)),
+        ("acknowledged", "reported as sent", "报告成功的发送数", count(Ids::Ok)),
         ("failed", "sends failed", "失败的发送数", count(Ids::Failed)),
     ];
     let mut lines = experiment.programs.iter().flat_map(|program| &program.lines);

@@ -8,6 +8,7 @@ use serde::Serialize;
 use crate::message::{Message, message};
 use crate::node::ExtendedAdminCommand::{AlterConfigs, CreatePartitions, CreateTopic};
 use crate::node::{AdminCommand, CallId, Command, ExtendedCommand, ExtendedReply, Reply, TransactionCommand};
+use crate::ordered::BTreeMap;
 use crate::record::payload::display_text;
 
 /// How many of the values or names of one sentence are quoted.
@@ -34,8 +35,8 @@ pub(crate) struct Activity {
     pending: VecDeque<(CallId, Pending)>,
     done: Tallies,
     failed_sends: Tallies,
-    /// Those that it has begun, and neither committed nor aborted.
-    open_transactions: usize,
+    /// By client: the sends of the transaction that it has begun, and neither committed nor aborted.
+    open_transactions: BTreeMap<usize, Tallies>,
     has_exited: bool,
     /// The sends that had no result when it exited.
     unsent: Tallies,
@@ -63,6 +64,8 @@ pub(super) enum Pending {
     BeginTransaction,
     EndTransaction {
         method: &'static str,
+        /// What its success makes of the transaction's sends.
+        sends: Outcome,
     },
     /// With the topic that it is about.
     Other {
@@ -81,8 +84,12 @@ impl Pending {
             Command::Extended(ExtendedCommand::WithTimeout { command, .. }) => Pending::of(command)?,
             Command::Transaction(TransactionCommand::Begin) => Pending::BeginTransaction,
             Command::Transaction(TransactionCommand::Init) => other("initTransactions", None),
-            Command::Transaction(TransactionCommand::Commit) => Pending::EndTransaction { method: "commitTransaction" },
-            Command::Transaction(TransactionCommand::Abort) => Pending::EndTransaction { method: "abortTransaction" },
+            Command::Transaction(TransactionCommand::Commit) => {
+                Pending::EndTransaction { method: "commitTransaction", sends: Outcome::Sent }
+            }
+            Command::Transaction(TransactionCommand::Abort) => {
+                Pending::EndTransaction { method: "abortTransaction", sends: Outcome::Aborted }
+            }
             Command::Admin(admin) => match admin {
                 AdminCommand::Extended(
                     CreateTopic { validate_only: true, .. }
@@ -104,7 +111,7 @@ impl Activity {
         self.pending.extend(pending.map(|pending| (call, pending)));
     }
 
-    pub(super) fn replied(&mut self, call: CallId, reply: &Reply) {
+    pub(super) fn replied(&mut self, client: usize, call: CallId, reply: &Reply) {
         let failure = match reply {
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
                 self.has_polled = true;
@@ -124,19 +131,23 @@ impl Activity {
         match (pending, failure) {
             (Pending::Send { topic, value }, None) => {
                 self.sent += 1;
-                self.done.add_record(Outcome::Sent, &topic, &value);
+                match self.open_transactions.get_mut(&client) {
+                    Some(open) => open.add_record(Outcome::Uncommitted, &topic, &value),
+                    None => self.done.add_record(Outcome::Sent, &topic, &value),
+                }
             }
             (Pending::Prepare { .. }, None) => {}
             (Pending::Send { topic, .. } | Pending::Prepare { topic }, _) => {
                 self.failed_sends.add(Outcome::SendFailed, &topic, &exception)
             }
-            (Pending::BeginTransaction, _) => self.open_transactions += usize::from(failure.is_none()),
-            (Pending::EndTransaction { method }, None) => {
-                self.open_transactions = self.open_transactions.saturating_sub(1);
+            (Pending::BeginTransaction, None) => _ = self.open_transactions.insert(client, Tallies::default()),
+            (Pending::BeginTransaction, Some(_)) => {}
+            (Pending::EndTransaction { method, sends }, None) => {
+                self.done.add_all(sends, self.open_transactions.remove(&client).unwrap_or_default());
                 self.done.add(Outcome::Succeeded, method, &|| None)
             }
             (Pending::Other { method, topic }, None) => self.done.add(Outcome::Succeeded, method, &|| topic.clone()),
-            (Pending::Other { method, .. } | Pending::EndTransaction { method }, _) => {
+            (Pending::Other { method, .. } | Pending::EndTransaction { method, .. }, _) => {
                 self.done.add(Outcome::Failed, method, &exception)
             }
         }
@@ -148,7 +159,7 @@ impl Activity {
             match pending {
                 Pending::Send { topic, value } => self.unsent.add_record(Outcome::Unsent, &topic, &value),
                 Pending::Other { method, topic } => self.done.add(Outcome::Abandoned, method, &|| topic.clone()),
-                Pending::EndTransaction { method } => self.done.add(Outcome::Abandoned, method, &|| None),
+                Pending::EndTransaction { method, .. } => self.done.add(Outcome::Abandoned, method, &|| None),
                 Pending::Prepare { .. } | Pending::BeginTransaction => {}
             }
         }
@@ -157,6 +168,7 @@ impl Activity {
     /// What it has done, for a program that has ended.
     pub fn summary(&self) -> Vec<Message> {
         let mut lines = self.done.sentences();
+        lines.extend(self.open_transactions.values().flat_map(Tallies::sentences));
         if !self.consumers.is_empty() && !self.has_received {
             lines.push(if self.has_polled { message!("activity-empty-polls") } else { message!("activity-no-poll") });
         } else if lines.is_empty() && self.unsent.0.is_empty() && self.failed_sends.0.is_empty() {
@@ -170,7 +182,9 @@ impl Activity {
         let mut lines = self.unsent.sentences();
         lines.extend((!lines.is_empty()).then(|| message!("activity-unsent-advice")));
         lines.extend(self.failed_sends.sentences());
-        lines.extend((self.has_exited && self.open_transactions > 0).then(|| message!("activity-open-transaction")));
+        lines.extend(
+            (self.has_exited && !self.open_transactions.is_empty()).then(|| message!("activity-open-transaction")),
+        );
         lines.extend(self.lost_thread.iter().map(|(thread, class)| message!("activity-uncaught", thread, class)));
         lines
     }
@@ -189,8 +203,10 @@ impl Activity {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Outcome {
+pub(super) enum Outcome {
     Sent,
+    Aborted,
+    Uncommitted,
     SendFailed,
     Unsent,
     Received,
@@ -219,16 +235,29 @@ impl Tallies {
     }
 
     fn add(&mut self, outcome: Outcome, subject: &str, example: &dyn Fn() -> Option<String>) {
+        if let Some(tally) = self.entry(outcome, subject) {
+            tally.count += 1;
+            tally.add_example(example);
+        }
+    }
+
+    /// They all get this outcome.
+    fn add_all(&mut self, outcome: Outcome, others: Tallies) {
+        for other in others.0 {
+            let Some(tally) = self.entry(outcome, &other.subject) else { continue };
+            tally.count += other.count;
+            other.examples.iter().for_each(|example| tally.add_example(&|| Some(example.clone())));
+        }
+    }
+
+    /// `None` if there is no room for another.
+    fn entry(&mut self, outcome: Outcome, subject: &str) -> Option<&mut Tally> {
         let known = self.0.iter().position(|tally| tally.outcome == outcome && tally.subject == subject);
         let index = known.unwrap_or(self.0.len());
         if known.is_none() && index < TALLIES_MAX {
             self.0.push(Tally { outcome, subject: subject.to_owned(), count: 0, examples: Vec::new() });
         }
-        let Some(Tally { count, examples, .. }) = self.0.get_mut(index) else { return };
-        *count += 1;
-        if examples.len() <= EXAMPLES_MAX {
-            examples.extend(example().filter(|example| !examples.contains(example)));
-        }
+        self.0.get_mut(index)
     }
 
     fn sentences(&self) -> Vec<Message> {
@@ -237,11 +266,19 @@ impl Tallies {
 }
 
 impl Tally {
+    fn add_example(&mut self, example: &dyn Fn() -> Option<String>) {
+        if self.examples.len() <= EXAMPLES_MAX {
+            self.examples.extend(example().filter(|example| !self.examples.contains(example)));
+        }
+    }
+
     fn sentence(&self) -> Message {
         let Tally { outcome, subject, count, examples } = self;
         let records = message!("activity-records", count);
         let sentence = match outcome {
             Outcome::Sent => message!("activity-sent", records, subject),
+            Outcome::Aborted => message!("activity-aborted", records, subject),
+            Outcome::Uncommitted => message!("activity-uncommitted", records, subject),
             Outcome::SendFailed => message!("activity-send-failed", records, subject),
             Outcome::Unsent => message!("activity-unsent", records, subject),
             Outcome::Received => message!("activity-received", records, subject),

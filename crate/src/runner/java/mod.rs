@@ -273,7 +273,7 @@ impl Program for Java {
                 None => {}
             };
         }
-        self.activity.replied(call, reply);
+        self.activity.replied(client, call, reply);
         if let Some(operation) = Operation::of_reply(call, reply) {
             operation.note(None, cx);
         }

@@ -63,6 +63,7 @@ impl Snapshot<'_> {
             cut_links: observer.cut_links(),
             groups: observer.groups().to_vec(),
             transactions: state::transactions(self.lab),
+            begun_transactions: observer.history.begun_transactions.iter().cloned().collect(),
             database: state::database(self.lab),
             output: output.skip(older).map(|(at, text)| OutputLine { us: at.0, text: text.to_string() }).collect(),
             counters,
@@ -204,6 +205,7 @@ impl Observer<'_> {
         Totals {
             sent: history.sends.count(),
             acknowledged,
+            has_acks_zero: history.sends.has_acks_zero,
             failed,
             in_log: logs.in_log,
             deleted: self.snapshot.lab.is_hosted().then_some(logs.deleted),

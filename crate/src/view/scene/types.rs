@@ -63,6 +63,9 @@ pub struct Scene {
     pub cut_links: Vec<(String, String)>,
     pub groups: Vec<GroupView>,
     pub transactions: Vec<TransactionView>,
+    /// The ids of those whose producer has begun the next one. `beginTransaction()` sends no request, so their state is
+    /// still that of the previous one.
+    pub(crate) begun_transactions: Vec<String>,
     pub database: Vec<RowView>,
     /// The most recent lines that programs have printed.
     pub output: Vec<OutputLine>,
@@ -156,6 +159,8 @@ pub enum ReadingValue {
 pub struct Totals {
     pub sent: usize,
     pub acknowledged: usize,
+    /// `acknowledged` then includes sends that were only reported as sent.
+    pub(crate) has_acks_zero: bool,
     pub failed: usize,
     /// In the leaders' logs, including duplicates but not transaction markers.
     pub in_log: usize,

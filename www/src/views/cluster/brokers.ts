@@ -209,12 +209,13 @@ function namedLog(
 
 function transactionCard(
   { id, state, producerId, producerEpoch }: TransactionView,
-  { text, details }: Picture,
+  { text, details, scene }: Picture,
 ): TemplateResult {
+  const name = details.includes("epochs") ? state : (text.transactionStates[state] ?? state);
   return html`<div class="card transaction" data-part="transaction ${id}">
     <header>
       <h3>${text.transaction(shortNamesIn(id))}</h3>
-      ${pill(details.includes("epochs") ? state : (text.transactionStates[state] ?? state), TRANSACTION_TONES[state] ?? "plain")}
+      ${scene.begunTransactions.includes(id) ? pill(text.transactionBegun, "warn") : pill(name, TRANSACTION_TONES[state] ?? "plain")}
     </header>
     ${details.includes("epochs") ? html`<p class="note" title=${text.terms.producerEpoch}>${text.producerEpoch(producerId, producerEpoch)}</p>` : nothing}
   </div>`;
