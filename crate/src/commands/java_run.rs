@@ -6,7 +6,8 @@ use super::output::escape_controls;
 use crate::experiment::java::{ClientListing, Compilation, JavaCheck, first_line};
 use crate::experiment::reader::{DEFAULT_SEED, NODES_MAX, PARTITIONS_MAX, ReadError, check_new_topic_name, normalize};
 use crate::experiment::{
-    ADMIN, Client, ClientKind, Cluster, Experiment, Focus, Links, Opening, Role, RunMode, ServerNode, Text, Topic,
+    ADMIN, Client, ClientKind, Cluster, Experiment, Focus, INITIAL_REBALANCE_DELAY_KEY, KAFKA_INITIAL_REBALANCE_DELAY,
+    Links, Opening, Role, RunMode, ServerNode, Text, Topic,
 };
 use crate::history::unplayable::RunError;
 use crate::java::{CompileError, Source, Stream};
@@ -17,9 +18,6 @@ use crate::ordered::{BTreeMap, BTreeSet};
 use crate::runner::{Activity, Ending, HOOKS_MAX, JavaSetup, Programs};
 use crate::script::program::JavaProgram;
 use crate::sim::{EPOCH_MS, LinkSpec, NoTrace};
-
-/// Kafka's default. Experiments run without it.
-const INITIAL_REBALANCE_DELAY: (&str, &str) = ("group.initial.rebalance.delay.ms", "3000");
 
 /// With the default time limit, a loop that sends without a pause would run for many minutes. This is about two million sends.
 const DEFAULT_EVENTS_MAX: u64 = 6_000_000;
@@ -175,11 +173,11 @@ impl JavaOptions {
 
     /// Every broker is also a controller, as with `steplog cluster`.
     fn cluster(&self) -> Cluster {
-        let (key, value) = INITIAL_REBALANCE_DELAY;
+        let delay_ms = KAFKA_INITIAL_REBALANCE_DELAY.as_ms();
         let node = |id| ServerNode {
             id,
             roles: vec![Role::Broker, Role::Controller],
-            config: BTreeMap::from_iter([(key.to_owned(), value.to_owned())]),
+            config: BTreeMap::from_iter([(INITIAL_REBALANCE_DELAY_KEY.to_owned(), delay_ms.to_string())]),
         };
         let nodes = (1..).take(self.brokers.unwrap_or(1)).map(node).collect();
         Cluster { nodes, features: BTreeMap::new(), rules_off: Vec::new() }

@@ -12,13 +12,17 @@ use crate::client::{
 use crate::config::{self, GROUP_KEYS};
 use crate::disk::MemoryDisk;
 use crate::message::{Argument, Localized, Message, message};
-use crate::node::Address;
+use crate::node::{Address, Duration};
 use crate::ordered::BTreeMap;
 use crate::script::program::Program;
 
 /// All simulated brokers use the same port, because each node has its own host.
 const BROKER_PORT: u16 = 9092;
 const CONTROLLER_PORT: u16 = 9093;
+
+pub(crate) const INITIAL_REBALANCE_DELAY_KEY: &str = "group.initial.rebalance.delay.ms";
+/// Kafka's default. Experiments run without it.
+pub(crate) const KAFKA_INITIAL_REBALANCE_DELAY: Duration = Duration::from_ms(3000);
 
 /// Keys that default to the number of brokers, each with its highest default.
 pub(crate) const INTERNAL_TOPIC_KEYS: [(&str, usize); 5] = [
@@ -132,7 +136,7 @@ impl ServerNode {
             ("listeners", listeners.join(",")),
             ("controller.quorum.voters", voters.join(",")),
             // The settings with which experiments are recorded on Apache Kafka.
-            ("group.initial.rebalance.delay.ms", "0".to_string()),
+            (INITIAL_REBALANCE_DELAY_KEY, "0".to_string()),
         ] {
             properties.insert(key.to_string(), value);
         }

@@ -27,7 +27,9 @@ mod report;
 mod schema;
 pub(crate) mod writer;
 
-pub(crate) use self::config::{INTERNAL_TOPIC_KEYS, InvalidConfig, simulated_address};
+pub(crate) use self::config::{
+    INITIAL_REBALANCE_DELAY_KEY, INTERNAL_TOPIC_KEYS, InvalidConfig, KAFKA_INITIAL_REBALANCE_DELAY, simulated_address,
+};
 pub(crate) use self::control::CONTROL_TOKEN;
 pub(crate) use self::lesson::{Detail, FrameFocus};
 #[doc(hidden)]

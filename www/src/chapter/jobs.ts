@@ -99,6 +99,7 @@ export function javaJob(run: LiveRun, name: string, language: Language): Job {
         hasReceived: process.waitingConsumers.length === 0,
         error: process.taskFailure ?? printed.find((_, index) => printed[index + 1]?.text.startsWith("\tat "))?.text,
         problems: programProblems(process, language, wasStopped),
+        notes: process.notices.map((notice) => notice[language]),
       };
     },
   };
@@ -111,11 +112,9 @@ export function scenarioJob(run: LiveRun, client: string, language: Language): J
     run,
     state() {
       const isRunning = !run.controls.programsEnded;
-      return {
-        ...program.state(),
-        isRunning,
-        ...(!isRunning && scenarioVerdict(run.session, client, language)),
-      };
+      const state = program.state();
+      const verdict = isRunning ? {} : scenarioVerdict(run.session, client, language);
+      return { ...state, isRunning, ...verdict, notes: [state, verdict].flatMap(({ notes = [] }) => notes) };
     },
   };
 }

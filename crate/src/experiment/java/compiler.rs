@@ -12,7 +12,7 @@ use super::demos::{Demo, demos};
 use super::library::with_library;
 use super::settings::{ListedSetting, listed_settings};
 use crate::experiment::ClientKind;
-use crate::java::{Bytecode, CompileError, Completion, Generation, Library, Source, offer_repair};
+use crate::java::{Bytecode, CompileError, Completion, Generation, Library, Outline, Reference, Source, offer_repair};
 use crate::message::{Message, message};
 #[cfg(not(target_arch = "wasm32"))]
 use crate::ordered::BTreeMap;
@@ -46,6 +46,8 @@ pub(crate) struct Compilation {
     pub settings: Vec<ListedSetting>,
     /// The constants that it puts into any map, and so the keys of its own settings.
     pub own_keys: Vec<String>,
+    /// The lines of the first listing whose `poll` runs a given number of times, whatever it returns.
+    pub counted_polls: Vec<u32>,
     /// Empty if it can run.
     pub demos: Vec<Demo>,
     pub(super) named_topics: BTreeSet<String>,
@@ -92,6 +94,7 @@ impl Compilation {
             takes_arguments: analysis.can_run() && (usage.reads_arguments || customs.names.contains(&"args")),
             settings,
             own_keys: constants.flatten().cloned().collect(),
+            counted_polls: counted_polls(outline, &usage.references),
             demos: if analysis.can_run() { Vec::new() } else { demos(outline, usage) },
             named_topics: named_topics(&usage.references),
             customs,
@@ -116,6 +119,15 @@ impl Compilation {
         let generate = |library: &Library| library.read(&self.input.files)?.generate(&self.customs.contexts);
         with_library(generate).map_err(CompileError::at_start)?
     }
+}
+
+fn counted_polls(outline: &Outline<'_>, references: &[Reference]) -> Vec<u32> {
+    let is_repeated = |poll: &Reference| {
+        let is_caller = |it: &Reference| !it.is_to_library && Some(&*it.name) == outline.function_at(poll.at);
+        poll.is_in_open_loop || references.iter().filter(|it| it.is_in_open_loop).any(is_caller)
+    };
+    let polls = references.iter().filter(|it| it.source == 0 && it.calls("poll") && client_kind(&it.owner).is_some());
+    polls.filter(|poll| !is_repeated(poll)).map(|poll| poll.at.line).collect()
 }
 
 pub(super) fn finish(generation: Generation) -> Result<Arc<Bytecode>, Vec<CompileError>> {

@@ -128,13 +128,6 @@ pub(crate) fn acks(config: &BTreeMap<String, String>) -> &str {
     config.get("acks").map(|acks| acks.trim()).filter(|acks| matches!(*acks, "0" | "1")).unwrap_or("all")
 }
 
-impl ClientHistory {
-    fn set_acks(&mut self, config: &BTreeMap<String, String>) {
-        self.acks_all = acks(config) == "all";
-        self.acks_zero = acks(config) == "0";
-    }
-}
-
 impl Received {
     pub fn new(record: &ConsumerRecord) -> Received {
         Received {
@@ -163,6 +156,11 @@ impl ClientRecords {
 }
 
 impl ClientHistory {
+    fn set_acks(&mut self, config: &BTreeMap<String, String>) {
+        self.acks_all = acks(config) == "all";
+        self.acks_zero = acks(config) == "0";
+    }
+
     pub(super) fn add_older_send(&mut self, send: &Send) {
         let older = self.records.older.entry(send.topic.clone()).or_default();
         match send.state {

@@ -33,6 +33,8 @@ pub(crate) struct Reference {
     pub receiver: Option<String>,
     /// Of a call: each argument's text, if it is a constant.
     pub arguments: Vec<Option<String>>,
+    /// It is in a loop that runs until something happens, and not a given number of times.
+    pub is_in_open_loop: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -5,9 +5,10 @@ use std::collections::VecDeque;
 use bytes::Bytes;
 use serde::Serialize;
 
+use super::first_rebalance::FirstRebalance;
 use crate::message::{Message, message};
 use crate::node::ExtendedAdminCommand::{AlterConfigs, CreatePartitions, CreateTopic};
-use crate::node::{AdminCommand, CallId, Command, ExtendedCommand, ExtendedReply, Reply, TransactionCommand};
+use crate::node::{AdminCommand, CallId, Command, ExtendedCommand, ExtendedReply, Instant, Reply, TransactionCommand};
 use crate::ordered::BTreeMap;
 use crate::record::payload::display_text;
 
@@ -22,6 +23,8 @@ pub(crate) struct Activity {
     pub sent: u64,
     /// By client.
     pub consumers: Vec<(usize, Deserializers)>,
+    /// By client.
+    pub(super) first_rebalances: BTreeMap<usize, FirstRebalance>,
     pub(super) has_ignored_security: bool,
     /// It has read the clock, and has printed something.
     pub(super) may_print_times: bool,
@@ -111,7 +114,10 @@ impl Activity {
         self.pending.extend(pending.map(|pending| (call, pending)));
     }
 
-    pub(super) fn replied(&mut self, client: usize, call: CallId, reply: &Reply) {
+    pub(super) fn replied(&mut self, client: usize, call: CallId, reply: &Reply, now: Instant) {
+        if let Some(rebalance) = self.first_rebalances.get_mut(&client) {
+            rebalance.replied(reply, now);
+        }
         let failure = match reply {
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
                 self.has_polled = true;
@@ -153,7 +159,8 @@ impl Activity {
         }
     }
 
-    pub(super) fn exited(&mut self) {
+    pub(super) fn exited(&mut self, now: Instant) {
+        self.first_rebalances.values_mut().for_each(|rebalance| rebalance.stopped(now));
         self.has_exited = true;
         for (_, pending) in std::mem::take(&mut self.pending) {
             match pending {
@@ -193,6 +200,8 @@ impl Activity {
     pub fn notices(&self) -> Vec<Message> {
         let mut lines = Vec::from_iter(self.has_ignored_security.then(|| message!("activity-security-ignored")));
         lines.extend((self.may_print_times && self.sent > 0).then(|| message!("activity-times-modelled")));
+        let needs_short_delay = self.first_rebalances.values().any(|rebalance| rebalance.is_relied_on);
+        lines.extend(needs_short_delay.then(|| message!("activity-rebalance-delay")));
         lines
     }
 

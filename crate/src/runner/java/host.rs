@@ -3,6 +3,7 @@
 use super::activity::{Activity, Pending};
 use super::data::Arguments;
 use super::effects::{Effects, FailingCall};
+use super::first_rebalance::FirstRebalance;
 use super::kafka::{Clients, KafkaCalls};
 use super::measured::MeasuredCalls;
 use super::operation::{ClientCall, Operation};
@@ -35,6 +36,7 @@ pub(super) struct RunHost<'a, 'b> {
     pub cx: &'a mut Context<'b>,
     pub state: &'a mut HostState,
     pub program: &'a JavaProgram,
+    pub counted_polls: &'a [u32],
     pub activity: &'a mut Activity,
     pub is_own_cluster: bool,
     /// Without it, the caller of the run takes the exact output.
@@ -85,6 +87,7 @@ impl Host for RunHost<'_, '_> {
             program: self.program,
             activity: self.activity,
             is_own_cluster: self.is_own_cluster,
+            is_counted_poll: line.is_some_and(|line| self.counted_polls.contains(&line)),
             line,
         };
         self.state.kafka.call(method, &mut arguments, caller, &mut clients).unwrap_or_else(|why| {
@@ -107,6 +110,7 @@ struct OwnClients<'a, 'b> {
     program: &'a JavaProgram,
     activity: &'a mut Activity,
     is_own_cluster: bool,
+    is_counted_poll: bool,
     /// Of the call.
     line: Option<u32>,
 }
@@ -132,12 +136,18 @@ impl Clients for OwnClients<'_, '_> {
             // Kafka's default. An experiment's admin client has a shorter one.
             config.entry("request.timeout.ms".to_owned()).or_insert_with(|| "30000".to_owned());
         }
-        self.cx.create_client(kind, config)
+        let rebalance = FirstRebalance::of(&config, self.cx.experiment).filter(|_| kind == ClientKind::Consumer);
+        let client = self.cx.create_client(kind, config)?;
+        self.activity.first_rebalances.extend(rebalance.map(|rebalance| (client, rebalance)));
+        Ok(client)
     }
 
     fn order(&mut self, client: usize, mut command: Command) -> CallId {
         if let Command::Poll { timeout } = &mut command {
             *timeout = self.program.min_poll.max(*timeout);
+        }
+        if let Some(rebalance) = self.activity.first_rebalances.get_mut(&client) {
+            rebalance.called(&command, self.is_counted_poll, self.cx.now);
         }
         let (followed, pending) = (ClientCall::of(&command), Pending::of(&command));
         let call = match &mut self.measured {

@@ -6,6 +6,7 @@
 mod activity;
 mod data;
 mod effects;
+mod first_rebalance;
 mod host;
 mod kafka;
 mod measured;
@@ -175,7 +176,7 @@ impl Java {
         cx.kill();
         self.note_stop(None, cx);
         if let Ending::Exited { code, .. } = ending {
-            self.activity.exited();
+            self.activity.exited(cx.now);
             Operation::Exited(code).note(None, cx);
         }
         let has_exited = matches!(ending, Ending::Exited { .. });
@@ -210,6 +211,7 @@ impl Java {
             cx,
             state: &mut jvm.host,
             program: &self.source,
+            counted_polls: self.compiled.as_ref().map_or(&[], |compiled| &compiled.counted_polls),
             activity: &mut self.activity,
             is_own_cluster: !self.setup.is_external,
             output,
@@ -273,7 +275,7 @@ impl Program for Java {
                 None => {}
             };
         }
-        self.activity.replied(client, call, reply);
+        self.activity.replied(client, call, reply, cx.now);
         if let Some(operation) = Operation::of_reply(call, reply) {
             operation.note(None, cx);
         }
@@ -303,6 +305,7 @@ impl Program for Java {
             State::Running(jvm) if !jvm.is_interrupted => {
                 (jvm.is_interrupted, jvm.deadline) = (true, Some(cx.now + HOOKS_MAX));
                 jvm.machine.signal();
+                self.activity.first_rebalances.values_mut().for_each(|rebalance| rebalance.interrupted());
             }
             State::New | State::StartsAt(_) => self.end(Ending::Killed, cx),
             State::Running(_) | State::Ended(_) => {}

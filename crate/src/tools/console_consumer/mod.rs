@@ -87,7 +87,7 @@ impl ConsoleConsumer {
         client: Embedded,
         acknowledge_type: Option<AcknowledgeType>,
         invocation: &Invocation,
-        console: &Console,
+        console: &mut Console,
     ) -> Step<ConsoleConsumer> {
         let options = &invocation.options;
         let formatter = Formatter::new(invocation, console)?;

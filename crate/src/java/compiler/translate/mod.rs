@@ -135,6 +135,7 @@ impl<'c, 'a> Translator<'c, 'a> {
             kind,
             receiver: None,
             arguments: Vec::new(),
+            is_in_open_loop: false,
         });
     }
 

@@ -232,6 +232,8 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         tests_first: bool,
     ) -> Checked<(Flow, Vec<Local>)> {
         let start = self.sequence(start)?.code;
+        let first_reference = self.cx.findings.references.len();
+        let counts = !steps.is_empty() && condition.is_some_and(|it| matches!(it.kind, ExpressionKind::Binary(..)));
         let test = condition.map(|condition| self.cx.condition(condition)).transpose()?;
         let bindings = test.as_ref().map(|test| test.bindings[0].clone());
         // A loop whose condition is the constant `true` completes only by a `break` (JLS 14.22).
@@ -247,6 +249,9 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         let steps = self.sequence(steps)?.code;
         let (before, after) = if tests_first { (test, None) } else { (None, test) };
         let (flow, has_break) = self.loop_body(labels, before, Code::default(), body, steps, after)?;
+        for reference in &mut self.cx.findings.references[first_reference..] {
+            reference.is_in_open_loop |= !counts || has_break;
+        }
         let flow = Flow { code: start.then(flow.code), completes: flow.completes || may_skip };
         Ok((flow, bindings.filter(|_| !has_break).unwrap_or_default()))
     }
