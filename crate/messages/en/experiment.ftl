@@ -196,7 +196,7 @@ file-exercise-no-requirement = an exercise needs at least one [[exercise.require
 file-exercise-no-items = `{ $key }` needs one of `values`, `topic`, `table`, `handled` or `acknowledged`, as in `{ $key }.values = ["a"]`
 file-exercise-table = no client's `tables` has `{ $name }`
 file-exercise-topic = there is no [[topic]] `{ $name }`
-file-exercise-failover = `failover` needs a first [[topic]] with at least two replicas
+file-exercise-failover = `failover` needs a [[topic]] with at least two replicas
 file-exercise-endless = the script of { $name } has `repeat forever`, so the work of an exercise would never be finished
 file-exercise-placeholder = `{ $found }` stands for nothing. Write `{ $known }` for the item that violates the requirement
 file-client-fault-boot = `boot_ms` applies only to a node. A Java program starts at once

@@ -196,7 +196,7 @@ file-exercise-no-requirement = 练习至少需要一个 [[exercise.requirement]]
 file-exercise-no-items = `{ $key }` 需要 `values`、`topic`、`table`、`handled` 或 `acknowledged` 中的一项，例如 `{ $key }.values = ["a"]`
 file-exercise-table = 没有哪个客户端的 `tables` 包含 `{ $name }`
 file-exercise-topic = 没有名为 `{ $name }` 的 [[topic]]
-file-exercise-failover = `failover` 要求第一个 [[topic]] 至少有两个副本
+file-exercise-failover = `failover` 需要一个至少有两个副本的 [[topic]]
 file-exercise-endless = { $name } 的脚本里有 `repeat forever`，练习的工作永远不会完成
 file-exercise-placeholder = `{ $found }` 没有含义。请用 `{ $known }` 表示违反要求的那一项
 file-client-fault-boot = `boot_ms` 只适用于节点，Java 程序会立即启动

@@ -35,13 +35,16 @@ struct Refusal {
 
 impl Refusal {
     fn applies_to(&self, request: &Step, starts: usize) -> bool {
-        let StepKind::Produce { topics, is_first, .. } = &request.kind else { return false };
+        let StepKind::Produce { is_first, .. } = &request.kind else { return false };
         let is_over = self
             .until
             .is_some_and(|until| request.at > until || self.failures == FAILURES_MAX || starts > self.starts_max);
         // As in the choice of points.
         let is_exempt = *is_first && self.error == ErrorCode::NOT_ENOUGH_REPLICAS;
-        !is_over && !is_exempt && topics.contains(&self.topic) && request.items.contains(&self.value)
+        !is_over
+            && !is_exempt
+            && request.kind.topics().any(|topic| topic == self.topic)
+            && request.items.contains(&self.value)
     }
 }
 
@@ -71,7 +74,7 @@ impl FrameFaults {
                 (ErrorCode::NOT_ENOUGH_REPLICAS, Some(point.at + LONG_FAULT.min(remaining + remaining)))
             }
         };
-        if let Some((topic, value)) = step.kind.topics().first().copied().zip(step.items.first().cloned()) {
+        if let Some((topic, value)) = step.kind.topics().next().zip(step.items.first().cloned()) {
             // It outlasts one restart, because a program may recover with other code.
             self.refusals.push(Refusal { topic, value, error, failures: 0, starts_max: starts + 1, until });
         }

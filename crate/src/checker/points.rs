@@ -8,6 +8,7 @@ use super::step::{Step, StepKind};
 use crate::experiment::exercise::{ExerciseFault, LONG_FAULT};
 use crate::experiment::fault_points::spread;
 use crate::node::{Duration, Instant};
+use crate::ordered::BTreeSet;
 
 /// How long before its step a fault may act. Each action has a microsecond of its own.
 pub(super) const LEAD: Duration = Duration::from_us(10);
@@ -55,6 +56,7 @@ impl Variation {
         let points = match self {
             Variation::ShutdownInCall => Vec::from_iter(late_in_call(usual)),
             Variation::ThrowOnce | Variation::ExpiryAfterRequest => sample(usual, 3),
+            Variation::LongFailover => first_of_each_topic(usual),
             _ => sample(usual, 1),
         };
         points.into_iter().map(|point| Point { variation: Some(self), ..point }).collect()
@@ -96,6 +98,13 @@ impl Point {
         self.step.as_ref().is_some_and(|step| step.kind == StepKind::Fail)
     }
 
+    /// Whether its step works on a record whose offset has been committed already, so that a crash may lose it.
+    pub fn is_after_its_commit(&self) -> bool {
+        let mut commits = self.run.iter().filter(|it| it.kind == StepKind::CommitOffsets && it.at < self.at);
+        let Some(step) = self.step.as_ref().filter(|step| !step.kind.commits_offsets()) else { return false };
+        commits.any(|commit| commit.items.iter().any(|item| step.items.contains(item)))
+    }
+
     pub fn is_one_of(&self, faults: &[ExerciseFault]) -> bool {
         faults.contains(&self.fault) || (self.is(Variation::LongFailover) && faults.contains(&ExerciseFault::Expiry))
     }
@@ -113,7 +122,7 @@ impl Point {
 /// In the order of their steps. Of more than `limit`, it takes an even sample.
 pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) -> Vec<Point> {
     let is_repeat = |step: &Step| {
-        let mut earlier = steps.iter().filter(|it| it.at < step.at && it.kind.topics() == step.kind.topics());
+        let mut earlier = steps.iter().filter(|it| it.at < step.at && it.kind.topics().eq(step.kind.topics()));
         earlier.any(|it| it.concerns(step.items.first().map(String::as_str)))
     };
     let applies = |step: &Step| match (fault, &step.kind) {
@@ -157,6 +166,13 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
 fn sample(points: &[Point], limit: usize) -> Vec<Point> {
     let kept = spread(points.len(), limit);
     points.iter().enumerate().filter(|(index, _)| kept.contains(index)).map(|(_, point)| point.clone()).collect()
+}
+
+fn first_of_each_topic(points: &[Point]) -> Vec<Point> {
+    let mut seen = BTreeSet::new();
+    let is_first =
+        |point: &&Point| point.step.iter().flat_map(|step| step.kind.topics()).any(|topic| seen.insert(topic));
+    points.iter().filter(is_first).cloned().collect()
 }
 
 /// In the first call of `handle` that succeeds. In a run with a failing call, the first one after that.

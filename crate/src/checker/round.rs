@@ -1,12 +1,14 @@
 //! The runs with one data set and one schedule of threads.
 //!
 //! The first run has no faults, and lists the program's steps. Each further run branches from one of its keyframes, and
-//! injects a fault at a step. In a check's first round, seeded pairs of faults follow.
+//! injects a fault at a step. In a check's first round, seeded pairs of faults follow. Each round ends with a rebalance
+//! that a crash follows, if the exercise has both kinds.
 
 use std::sync::Arc;
 
 use super::history::History;
 use super::points::{Point, Variation, points};
+use super::step::Step;
 use super::trial::{Status, Trial};
 use crate::experiment::exercise::{DataSet, Exercise, ExerciseFault};
 use crate::experiment::{Experiment, KnobValue};
@@ -25,6 +27,8 @@ const SHUTDOWNS_IN_FAILING_CALL: usize = 3;
 const SHUTDOWNS_IN_NEXT_CALL: usize = 2;
 /// No further pair is tried after they have had this many events, so that a program that polls often is checked in time.
 const EVENTS_OF_PAIRS_MAX: u64 = 50_000;
+/// Of each round. Each run with a rebalance gives at most one.
+const CRASHES_AFTER_REBALANCE_MAX: usize = 4;
 const KEYFRAMES_MAX: usize = 32;
 /// A larger program is replayed from an earlier keyframe.
 const KEYFRAME_BYTES_MAX: usize = 4 << 20;
@@ -64,6 +68,8 @@ pub(super) struct Round {
     passed: Vec<(Point, Vec<Point>)>,
     /// The pairs that were chosen, as indices into `passed` and its points.
     pairs: Vec<(usize, usize)>,
+    /// The pairs of a rebalance and a crash that are still to be tried.
+    crashes_after_rebalance: Vec<Vec<Point>>,
     rng: Rng,
     events_of_pairs: u64,
 }
@@ -82,6 +88,7 @@ impl Round {
             untried: Vec::new(),
             passed: Vec::new(),
             pairs: Vec::new(),
+            crashes_after_rebalance: Vec::new(),
             events_of_pairs: 0,
             kind,
             exercise,
@@ -97,7 +104,7 @@ impl Round {
         let sampled: usize = self.exercise.faults.iter().map(|fault| RoundKind::OtherData.points_max(*fault)).sum();
         let singles = if self.trial.points.is_empty() { sampled } else { self.untried.len() };
         let pairs = if self.kind == RoundKind::First { PAIRS_MAX - self.pairs.len() } else { 0 };
-        1 + singles + pairs + later_rounds * (1 + sampled)
+        1 + singles + pairs + self.crashes_after_rebalance.len() + later_rounds * (1 + sampled)
     }
 
     pub fn advance(&mut self) -> Status {
@@ -119,13 +126,12 @@ impl Round {
     /// False if the run that has passed was the last.
     pub fn start_next_run(&mut self) -> bool {
         let steps = self.trial.trace.steps.as_slice().into();
-        let all = || self.exercise.faults.iter().flat_map(|fault| points(*fault, &steps, self.kind.points_max(*fault)));
+        let of_kind = |fault: &ExerciseFault| points(*fault, &steps, self.kind.points_max(*fault));
+        let all = || self.exercise.faults.iter().flat_map(of_kind).filter(|point| self.trial.can_inject(point));
         match self.trial.points.as_slice() {
             [] => {
-                let allows_long_failover =
-                    self.exercise.faults.contains(&ExerciseFault::Expiry) && self.trial.keeps_eligible_follower();
                 // It comes last, so that a program that fails at any expiry is told of the plain one.
-                let last = all().filter(|point| allows_long_failover && point.is(Variation::LongFailover));
+                let last = all().filter(|point| point.is(Variation::LongFailover));
                 self.untried = all().filter(|point| !point.is(Variation::LongFailover)).chain(last).rev().collect();
                 (self.baseline, self.exits) = (self.trial.trace.history.clone(), self.trial.has_exited());
             }
@@ -136,12 +142,30 @@ impl Round {
             }
             _ => {}
         }
-        let Some(points) = self.untried.pop().map(|point| vec![point]).or_else(|| self.choose_pair()) else {
-            return false;
-        };
+        self.crashes_after_rebalance.extend(self.crash_after_rebalance(&steps));
+        let next = self.untried.pop().map(|point| vec![point]).or_else(|| self.choose_pair());
+        let Some(points) = next.or_else(|| self.crashes_after_rebalance.pop()) else { return false };
         let earlier = self.keyframes.partition_point(|keyframe| keyframe.now() < points[0].begins());
         self.trial = self.keyframes[earlier.saturating_sub(1)].with_faults(points, self.exits);
         true
+    }
+
+    /// For a run with only a rebalance. A listener may have committed records that are still in work, so the crash comes
+    /// there. Without such a place, a round's first rebalance gets a crash after the next commit, or else at its end.
+    fn crash_after_rebalance(&self, steps: &Arc<[Step]>) -> Option<Vec<Point>> {
+        let [rebalance @ Point { fault: ExerciseFault::Rebalance, .. }] = self.trial.points.as_slice() else {
+            return None;
+        };
+        let chosen = self.crashes_after_rebalance.len();
+        if !self.exercise.faults.contains(&ExerciseFault::Crash) || chosen == CRASHES_AFTER_REBALANCE_MAX {
+            return None;
+        }
+        let mut crashes = points(ExerciseFault::Crash, steps, POINTS_MAX);
+        crashes.retain(|crash| crash.begins() > rebalance.at);
+        let follows_commit = |crash: &&Point| crash.previous.as_ref().is_some_and(|step| step.kind.commits_offsets());
+        let usual = crashes.iter().find(follows_commit).or(crashes.last()).filter(|_| chosen == 0);
+        let crash = crashes.iter().find(|crash| crash.is_after_its_commit()).or(usual)?;
+        Some(vec![rebalance.clone(), crash.clone()])
     }
 
     fn choose_pair(&mut self) -> Option<Vec<Point>> {

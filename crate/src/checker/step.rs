@@ -50,7 +50,7 @@ pub(super) enum StepKind {
     Produce {
         is_first: bool,
         has_response: bool,
-        topics: Vec<Uuid>,
+        partitions: Vec<(Uuid, i32)>,
     },
     CommitOffsets,
     SendOffsets,
@@ -69,7 +69,9 @@ impl StepKind {
     /// With the values of the request's records.
     pub fn produce(request: &RequestFrame) -> Option<(StepKind, Vec<String>)> {
         let request = request.read::<ProduceRequest>()?;
-        let topics = request.topic_data.iter().map(|topic| topic.topic_id).collect();
+        let topics = request.topic_data.iter();
+        let partitions =
+            topics.flat_map(|topic| topic.partition_data.iter().map(|it| (topic.topic_id, it.index))).collect();
         let (mut is_first, mut values) = (false, Vec::new());
         for partition in request.topic_data.into_iter().flat_map(|topic| topic.partition_data) {
             let Some(Slice::Bytes(bytes)) = partition.records else { continue };
@@ -77,7 +79,7 @@ impl StepKind {
             is_first |= batch.base_sequence() == 0;
             visit_records(&batch, &mut |record| values.push(text_of(record.value)));
         }
-        Some((StepKind::Produce { is_first, has_response: request.acks != 0, topics }, values))
+        Some((StepKind::Produce { is_first, has_response: request.acks != 0, partitions }, values))
     }
 
     /// `None` unless the step is a request.
@@ -96,8 +98,12 @@ impl StepKind {
     }
 
     /// Those that a Produce request writes to.
-    pub fn topics(&self) -> &[Uuid] {
-        if let StepKind::Produce { topics, .. } = self { topics } else { &[] }
+    pub fn partitions(&self) -> &[(Uuid, i32)] {
+        if let StepKind::Produce { partitions, .. } = self { partitions } else { &[] }
+    }
+
+    pub fn topics(&self) -> impl Iterator<Item = Uuid> {
+        self.partitions().chunk_by(|one, other| one.0 == other.0).map(|of_topic| of_topic[0].0)
     }
 
     pub fn commits_offsets(&self) -> bool {

@@ -9,6 +9,7 @@ use crate::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
 use crate::history::state::{groups, servers};
 use crate::node::{Duration, GroupState, Instant};
 use crate::sim::Replayable;
+use crate::wire::Uuid;
 
 /// How long a leader runs without its followers before it crashes. They stay in the ISR.
 const FOLLOWERS_LAG_FOR: Duration = Duration::from_ms(300);
@@ -76,10 +77,10 @@ impl Trial {
             }
             ExerciseFault::Expiry if point.is(Variation::ExpiryAfterRequest) => {
                 self.frame_faults.begin(point, is_restarted, self.trace.starts);
-                self.plan_outage(point.at + CONNECTION_CLOSES_AFTER, point.fault);
+                self.plan_outage(point.at + CONNECTION_CLOSES_AFTER, point);
             }
-            ExerciseFault::Outage | ExerciseFault::Expiry => self.plan_outage(first, point.fault),
-            ExerciseFault::Failover => self.plan_failover(first, point.duration_max().max(FOLLOWERS_LAG_FOR)),
+            ExerciseFault::Outage | ExerciseFault::Expiry => self.plan_outage(first, point),
+            ExerciseFault::Failover => self.plan_failover(first, point),
         }
     }
 
@@ -89,29 +90,49 @@ impl Trial {
         self.plan(at, Control::AddInstance { name: name.unwrap_or_default(), of });
     }
 
-    /// The leader and the replicas of the first partition of the first topic.
-    fn first_partition(&self) -> Option<(i32, Vec<i32>)> {
-        let (image, topic) = self.lab.metadata().zip(self.lab.experiment().topics.first())?;
-        image.topic(&topic.name)?.partitions.get(&0).map(|it| (it.leader, it.replicas.clone()))
+    /// The broker that the point's Produce request goes to, and the replicas of the partitions in that request.
+    fn leader_and_replicas(&self, point: &Point) -> Option<(i32, Vec<i32>)> {
+        let (mut leader, mut replicas) = (None, Vec::new());
+        for (topic, index) in point.step.as_ref()?.kind.partitions() {
+            let partition = self.lab.metadata()?.topic_by_id(*topic)?.partitions.get(index)?;
+            leader = Some(partition.leader);
+            replicas.retain(|node| !partition.replicas.contains(node));
+            replicas.extend_from_slice(&partition.replicas);
+        }
+        Some((leader?, replicas))
     }
 
-    fn plan_outage(&mut self, at: Instant, fault: ExerciseFault) {
-        let Some((leader, replicas)) = self.first_partition() else { return };
+    fn plan_outage(&mut self, at: Instant, point @ &Point { fault, .. }: &Point) {
+        let Some((leader, replicas)) = self.leader_and_replicas(point) else { return };
         for node in replicas.into_iter().filter(|node| *node == leader || fault == ExerciseFault::Expiry) {
             self.plan(at, Control::Node { node, command: NodeCommand::Kill });
             self.plan(at + fault.duration_max(), Control::Node { node, command: NodeCommand::Start });
         }
     }
 
-    /// Whether a follower of the first topic can still be elected after all of them have left the ISR (KIP-966).
-    pub fn keeps_eligible_follower(&self) -> bool {
-        let Some((image, topic)) = self.lab.metadata().zip(self.lab.experiment().topics.first()) else { return false };
-        let min_isr = |config| image.topic_configs(&topic.name, config).min_insync_replicas();
-        image.is_elr_enabled() && servers(&self.lab).all(|(_, server)| min_isr(server.config()) > 1)
+    /// A failover needs a follower to elect. In its long form that must remain eligible outside the ISR (KIP-966).
+    pub fn can_inject(&self, point: &Point) -> bool {
+        let has_successor = |(topic, index): &(Uuid, i32)| {
+            let image = self.lab.metadata()?;
+            let topic = image.topic_by_id(*topic)?;
+            let min_isr = |config| image.topic_configs(&topic.name, config).min_insync_replicas();
+            Some(match point.is(Variation::LongFailover) {
+                _ if topic.partitions.get(index)?.replicas.len() < 2 => false,
+                true => {
+                    self.exercise.faults.contains(&ExerciseFault::Expiry)
+                        && image.is_elr_enabled()
+                        && servers(&self.lab).all(|(_, server)| min_isr(server.config()) > 1)
+                }
+                false => true,
+            })
+        };
+        let mut written = point.step.iter().flat_map(|step| step.kind.partitions());
+        point.fault != ExerciseFault::Failover || written.any(|partition| has_successor(partition) == Some(true))
     }
 
-    fn plan_failover(&mut self, at: Instant, lag: Duration) {
-        let Some((leader, replicas)) = self.first_partition() else { return };
+    fn plan_failover(&mut self, at: Instant, point: &Point) {
+        let Some((leader, replicas)) = self.leader_and_replicas(point) else { return };
+        let lag = point.duration_max().max(FOLLOWERS_LAG_FOR);
         // After a mere kill, its kernel would still deliver the Fetch responses that it has written.
         self.plan(at + lag, Control::Node { node: leader, command: NodeCommand::CutPower });
         for node in replicas.into_iter().filter(|node| *node != leader) {

@@ -48,7 +48,7 @@ pub(super) fn read(mut section: Section<'_>, experiment: &Experiment, knobs: &[K
         section.optional("faults", |section, key| section.words(key, &ExerciseFault::ALL))?.unwrap_or_default();
     let faults: Vec<_> =
         ExerciseFault::ALL.into_iter().map(|(_, fault)| fault).filter(|it| listed.contains(it)).collect();
-    let is_replicated = experiment.topics.first().is_some_and(|topic| topic.replication_factor > 1);
+    let is_replicated = experiment.topics.iter().any(|topic| topic.replication_factor > 1);
     if faults.contains(&ExerciseFault::Failover) && !is_replicated {
         source.report_at(section.byte_of("faults"), message!("file-exercise-failover"));
     }
