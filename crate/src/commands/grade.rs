@@ -2,24 +2,30 @@
 
 use serde_json::{Value, json};
 
+use super::java_run::file_name;
 use super::output::{ExitStatus, Output, escape_controls};
+use super::submissions::{Answer, Submission, answers};
 use super::table;
 use crate::checker::{CheckError, Checker, Failure, Verdict, checked_with};
 use crate::experiment::exercise::DataSet;
-use crate::experiment::reader::{ReadError, normalize, with_pasted_hint};
+use crate::experiment::reader::{ReadError, with_pasted_hint};
 use crate::experiment::{Lesson, Variant};
-use crate::java::CompileError;
+use crate::java::{CompileError, ItemKind, Outline, Source};
 use crate::message::{Argument, Language, Message, message};
-
-/// A Java file.
-pub(crate) struct Submission {
-    pub path: String,
-    /// Or why it cannot be read.
-    pub text: Result<String, String>,
-}
 
 fn output(stdout: String, has_passed: bool) -> Output {
     Output { stdout, stderr: String::new(), status: if has_passed { ExitStatus::Success } else { ExitStatus::Failed } }
+}
+
+/// `text` no longer has the unchanged stand-ins of a complete file.
+fn edited_stand_in(text: &str) -> Option<Message> {
+    let own = Outline::of_text(text).items.into_iter().find(|item| {
+        matches!(
+            (item.name, item.kind),
+            ("handle", ItemKind::Method) | ("db", ItemKind::Variable { has_value: true, .. })
+        )
+    })?;
+    Some(message!("grade-own-effect", line = own.at.line, name = own.name))
 }
 
 #[derive(Clone, Copy)]
@@ -31,14 +37,20 @@ pub(crate) struct Grade<'a> {
 }
 
 impl Grade<'_> {
-    /// The error says why there is no verdict.
-    fn verdict(self, path: &str, text: &str) -> Result<Verdict, Message> {
-        let (data_sets, mut text) = (self.lesson.data_sets(self.variant), normalize(text).into_owned());
-        for DataSet { experiment, exercise, .. } in &data_sets {
+    /// The first file is the program. The error says why there is no verdict.
+    fn verdict(self, files: &[Source]) -> Result<Verdict, Message> {
+        let mut data_sets = self.lesson.data_sets(self.variant);
+        let mut text = files[0].text.clone();
+        for DataSet { experiment, exercise, .. } in &mut data_sets {
             text = experiment.without_jvm_stand_ins(&exercise.client, &text);
+            if let Some(program) = experiment.java_creating_mut(&exercise.client) {
+                let classes = files[1..].iter().map(|it| Source::new(file_name(&it.name).to_owned(), &it.text, ""));
+                program.files.splice(1..1, classes);
+            }
         }
-        let locate = |CompileError { line, column, message, .. }| {
-            with_pasted_hint(ReadError { file: path.to_owned(), line, column, message }, &text).to_message()
+        let locate = |CompileError { source, line, column, message, .. }| {
+            let Source { name, text, .. } = files.get(source).unwrap_or(&files[0]);
+            with_pasted_hint(ReadError { file: name.clone(), line, column, message }, text).to_message()
         };
         let mut checker = Checker::new(data_sets, &text).map_err(|error| match error {
             CheckError::NoExercise => self.no_exercise(),
@@ -46,7 +58,10 @@ impl Grade<'_> {
             CheckError::Compile(errors) => Message::joined(errors.into_iter().map(locate).collect(), "\n"),
         })?;
         loop {
-            if let Some(verdict) = checker.work(&mut || false).map_err(|why| why.to_message())? {
+            if let Some(mut verdict) = checker.work(&mut || false).map_err(|why| why.to_message())? {
+                if let Some(failure) = verdict.failure.as_mut().filter(|failure| failure.faults.is_empty()) {
+                    failure.causes.extend(edited_stand_in(&text));
+                }
                 return Ok(verdict);
             }
         }
@@ -57,22 +72,25 @@ impl Grade<'_> {
         let refuse = |why: &str| Output::error(ExitStatus::Invalid, &why);
         if self.variant.presentation.exercise.is_none() {
             self.invalid(&self.no_exercise())
-        } else if let Some((path, _)) = arguments.iter().find(|(_, files)| files.is_empty()) {
+        } else if let Some((path, _)) =
+            arguments.iter().find(|(_, files)| files.iter().all(|it| it.why_skipped().is_some()))
+        {
             refuse(&message!("grade-no-files", path).text(self.language))
         } else if let [(given, files)] = &arguments[..]
-            && let [Submission { path, text }] = &files[..]
+            && let [Submission { path, .. }] = &files[..]
             && path == given
+            && let [Answer { files, .. }] = &answers(files)[..]
         {
-            text.as_ref().map_or_else(|why| refuse(why), |text| self.check_one(path, text))
+            files.as_ref().map_or_else(|why| refuse(why), |files| self.check_one(files))
         } else {
             self.check_each(&Vec::from_iter(arguments.into_iter().flat_map(|(_, files)| files)))
         }
     }
 
-    fn check_one(self, path: &str, text: &str) -> Output {
-        match self.verdict(path, text) {
+    fn check_one(self, files: &[Source]) -> Output {
+        match self.verdict(files) {
             Ok(verdict) if self.json => output(format!("{:#}\n", self.json_of(&verdict)), verdict.failure.is_none()),
-            Ok(verdict) => output(self.text_of(&verdict, path, &normalize(text)), verdict.failure.is_none()),
+            Ok(verdict) => output(self.text_of(&verdict, &files[0]), verdict.failure.is_none()),
             Err(why) => self.invalid(&why),
         }
     }
@@ -82,8 +100,9 @@ impl Grade<'_> {
         let headings =
             [message!("grade-file"), message!("grade-result"), message!("grade-reason")].each_ref().map(cell);
         let (mut rows, mut files, mut passed) = (table::new(&headings.each_ref().map(String::as_str)), Vec::new(), 0);
-        for Submission { path, text } in submissions {
-            let verdict = text.as_ref().map_err(Message::verbatim).and_then(|text| self.verdict(path, text));
+        let path_cell = |path: &str| escape_controls(path).replace('\n', "\\n").replace('\t', "\\t");
+        for Answer { path, files: sources } in answers(submissions) {
+            let verdict = sources.as_ref().map_err(Message::verbatim).and_then(|sources| self.verdict(sources));
             let (result, reason) = match verdict.as_ref().map(|verdict| &verdict.failure) {
                 Ok(None) => {
                     passed += 1;
@@ -95,15 +114,32 @@ impl Grade<'_> {
                 }
                 Err(why) => (message!("grade-invalid"), cell(why)),
             };
-            rows.add_row([escape_controls(path).replace('\n', "\\n").replace('\t', "\\t"), cell(&result), reason]);
+            rows.add_row([path_cell(path), cell(&result), reason]);
+            let used = Vec::from_iter(sources.iter().flatten().skip(1).map(|source| &source.name));
+            for other in &used {
+                rows.add_row([path_cell(other), String::new(), cell(&message!("grade-part", path))]);
+            }
             let mut file = verdict.map_or_else(|why| self.error_json(&why), |verdict| self.json_of(&verdict));
             file["file"] = json!(path);
+            file["uses"] = json!(used);
             files.push(file);
         }
-        let (name, count) = (&self.variant.experiment.name, submissions.len());
+        let mut skipped = Vec::new();
+        for (path, why) in submissions.iter().filter_map(|it| Some((&it.path, it.why_skipped()?))) {
+            rows.add_row([path_cell(path), cell(&message!("grade-skipped")), cell(&why)]);
+            skipped.push(json!({ "file": path, "reason": why.text(self.language) }));
+        }
+        let (name, count) = (&self.variant.experiment.name, files.len());
+        let total = match skipped.len() {
+            0 => message!("grade-total", passed, count),
+            skipped => message!("grade-total-skipped", passed, count, skipped),
+        };
         let stdout = match self.json {
-            true => format!("{:#}\n", json!({ "exercise": name, "passed": passed == count, "files": files })),
-            false => format!("{}\n{}\n", table::text(&rows), cell(&message!("grade-total", passed, count))),
+            true => format!(
+                "{:#}\n",
+                json!({ "exercise": name, "passed": passed == count, "files": files, "skipped": skipped })
+            ),
+            false => format!("{}\n{}\n", table::text(&rows), cell(&total)),
         };
         output(stdout, passed == count)
     }
@@ -141,7 +177,7 @@ impl Grade<'_> {
         Output { stdout, ..Output::error(ExitStatus::Invalid, &why.text(self.language)) }
     }
 
-    fn text_of(self, verdict: &Verdict, path: &str, text: &str) -> String {
+    fn text_of(self, verdict: &Verdict, Source { name: path, text, .. }: &Source) -> String {
         let mut lines = vec![verdict.summary.text(self.language)];
         if let Some(failure) = &verdict.failure {
             let messages = std::iter::once(&failure.problem).chain(&failure.causes);

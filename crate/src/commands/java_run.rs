@@ -101,7 +101,7 @@ fn notes(check: &JavaCheck, file: &str) -> Vec<Message> {
     supplied.chain(settings).chain(check.notes.iter().map(|note| Message::verbatim(file).with_detail(note))).collect()
 }
 
-fn file_name(path: &str) -> &str {
+pub(super) fn file_name(path: &str) -> &str {
     path.rsplit(['/', '\\']).next().unwrap_or(path)
 }
 

@@ -24,5 +24,6 @@ pub(crate) mod new_lesson;
 pub(crate) mod output;
 pub(crate) mod report;
 mod search;
+pub(crate) mod submissions;
 pub(crate) mod table;
 pub(crate) mod topic_option;

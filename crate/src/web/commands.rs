@@ -9,7 +9,7 @@ use wasm_bindgen::prelude::*;
 
 use super::{Knobs, Result, to_js};
 use crate::commands::explanation::explain;
-use crate::commands::grade::{Grade, Submission};
+use crate::commands::grade::Grade;
 use crate::commands::java_run::{
     Conclusion, JavaOptions, JavaRun, check_arguments, client_listings, compile_files, is_java_file,
 };
@@ -17,6 +17,7 @@ use crate::commands::listing::{Listing, default_entry, is_path};
 use crate::commands::new_lesson::NewLesson;
 use crate::commands::output::{ExitStatus, Output};
 use crate::commands::report::{self, RunOptions};
+use crate::commands::submissions::Submission;
 use crate::commands::topic_option::parse_topic;
 use crate::experiment::java::ClientListing;
 use crate::experiment::reader::{Catalog, ReadError};
@@ -158,13 +159,9 @@ pub fn explain_command(
     })
 }
 
-/// A file's path, whether it could be read, and its text or else the error.
-#[derive(Deserialize, Tsify)]
-pub struct GradedFile(String, bool, String);
-
 /// Each path of the command line, with its files.
 #[derive(Deserialize, Tsify)]
-pub struct GradedFiles(Vec<(String, Vec<GradedFile>)>);
+pub struct GradedFiles(Vec<(String, Vec<Submission>)>);
 
 /// Without files or folders, it prints the starter or the solution.
 #[wasm_bindgen(js_name = gradeCommand)]
@@ -184,13 +181,10 @@ pub fn grade_command(
         language,
     });
     let GradedFiles(arguments) = files.to_rust()?;
-    let submission =
-        |GradedFile(path, is_read, text)| Submission { path, text: if is_read { Ok(text) } else { Err(text) } };
-    let with_files = |(path, files): (_, Vec<_>)| (path, files.into_iter().map(submission).collect());
     output_to_js(match grade {
         Err(error) => error,
         Ok(grade) if arguments.is_empty() => grade.listing(is_solution),
-        Ok(grade) => grade.check(arguments.into_iter().map(with_files).collect()),
+        Ok(grade) => grade.check(arguments),
     })
 }
 

@@ -3,7 +3,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 
-import { type GradedFile, type GradedFiles, gradeCommand, isJavaFile } from "../../pkg/steplog.js";
+import { type GradedFiles, type Submission, gradeCommand } from "../../pkg/steplog.js";
 import { messageOf } from "../error-message.js";
 import type { Language } from "../messages/language.js";
 import { type Command, UsageError, oneOf } from "./command.js";
@@ -20,33 +20,33 @@ export const grade: Command = {
       throw new UsageError((say) => say.expectedExerciseAndFile);
     const [knobs, lang] = [knobsOf(values.knob), oneOf("--lang", values.lang, ["en", "zh"])];
     const { compiled } = loadExperiment(name, lang);
-    const files = paths.map((given): GradedFiles[number] => [
-      given,
-      javaFiles(given).map((path) => submission(path, lang)),
-    ]);
+    const files = paths.map((given): GradedFiles[number] => [given, submissions(given, lang)]);
     return printOutput(gradeCommand(compiled, knobs, files, solution, json, lang));
   },
 };
 
-/** Those below a folder, without hidden ones. Any other path is returned as it is, and so is a folder that cannot be read. */
-function javaFiles(path: string): string[] {
+/** Every entry below a folder. Any other path is read as Java, and so is a folder that cannot be listed. */
+function submissions(folder: string, language: Language): Submission[] {
+  let entries;
   try {
-    return readdirSync(path, { withFileTypes: true })
-      .filter(({ name }) => !name.startsWith("."))
-      .sort((one, other) => (one.name < other.name ? -1 : 1))
-      .flatMap((entry) => {
-        const inner = join(path, entry.name);
-        return entry.isDirectory() ? javaFiles(inner) : isJavaFile(inner, false) ? [inner] : [];
-      });
+    entries = readdirSync(folder, { withFileTypes: true });
   } catch {
-    return [path];
+    return [read(folder, language)];
   }
+  if (entries.length === 0) return [{ path: folder, content: "emptyFolder" }];
+  entries.sort((one, other) => (one.name < other.name ? -1 : 1));
+  return entries.flatMap((entry) => {
+    const path = join(folder, entry.name);
+    if (entry.name.startsWith(".")) return { path, content: "hidden" };
+    if (entry.isDirectory()) return submissions(path, language);
+    return /\.java$/i.test(path) ? read(path, language) : { path, content: "other" };
+  });
 }
 
-function submission(path: string, language: Language): GradedFile {
+function read(path: string, language: Language): Submission {
   try {
-    return [path, true, readJava(path, language)];
+    return { path, content: { java: readJava(path, language) } };
   } catch (error) {
-    return [path, false, messageOf(error, language)];
+    return { path, content: { unreadable: messageOf(error, language) } };
   }
 }

@@ -16,7 +16,7 @@ pub(crate) struct Outline<'a> {
     pub items: Vec<Item<'a>>,
     /// The lines on which dots stand for statements or members.
     pub ellipses: Vec<u32>,
-    pub(in crate::java) package: Option<String>,
+    pub package: Option<String>,
     pub(in crate::java) imports: Vec<Import>,
     pub tokens: Vec<&'a str>,
     /// The names that it declares, in any scope.

@@ -1,13 +1,12 @@
 //! `steplog grade`: checks Java files against an exercise.
 
-use std::path::{Path, PathBuf};
-
-use walkdir::{DirEntry, WalkDir};
+use std::fs::DirEntry;
+use std::path::Path;
 
 use super::knobs::Knobs;
 use super::{Outcome, print_output};
-use crate::commands::grade::{Grade, Submission};
-use crate::commands::java_run::is_java_file;
+use crate::commands::grade::Grade;
+use crate::commands::submissions::{Submission, SubmissionContent};
 use crate::message::{Argument, Language, Message, message};
 use crate::native::experiment::{File, load};
 
@@ -38,26 +37,32 @@ pub fn execute(Arguments { exercise, file, knobs, json, solution, lang, .. }: Ar
     if file.is_empty() {
         return print_output(grade.listing(solution));
     }
-    let read = |path: PathBuf| Submission {
-        text: File::java(&path, lang).map(|file| file.text).map_err(|error| error.to_message().text(lang)),
-        path: path.display().to_string(),
-    };
-    let with_files = |path: &String| (path.clone(), java_files(Path::new(path)).into_iter().map(read).collect());
-    print_output(grade.check(file.iter().map(with_files).collect()))
+    print_output(grade.check(file.iter().map(|path| (path.clone(), submissions(Path::new(path), lang))).collect()))
 }
 
-/// Those below a folder, without hidden ones. Any other path is returned as it is, and so is a folder that cannot be read.
-fn java_files(path: &Path) -> Vec<PathBuf> {
-    if !path.is_dir() {
-        return vec![path.to_owned()];
+/// Every entry below a folder. Any other path is read as Java, and so is a folder that cannot be listed.
+fn submissions(path: &Path, language: Language) -> Vec<Submission> {
+    let only = |path: &Path, content| vec![Submission { path: path.display().to_string(), content }];
+    let read = |path: &Path| match File::java(path, language) {
+        Ok(file) => only(path, SubmissionContent::Java(file.text)),
+        Err(error) => only(path, SubmissionContent::Unreadable(error.to_message().text(language))),
+    };
+    let Ok(mut entries) = path.read_dir().and_then(Iterator::collect::<Result<Vec<_>, _>>) else { return read(path) };
+    if entries.is_empty() {
+        return only(path, SubmissionContent::EmptyFolder);
     }
-    let is_visible = |entry: &DirEntry| entry.depth() == 0 || !entry.file_name().as_encoded_bytes().starts_with(b".");
-    let is_java = |entry: &DirEntry| is_java_file(&entry.path().to_string_lossy(), entry.file_type().is_dir());
-    let entries = WalkDir::new(path).sort_by_file_name().into_iter().filter_entry(is_visible);
-    entries
-        .filter_map(|entry| match entry {
-            Ok(entry) => is_java(&entry).then(|| entry.into_path()),
-            Err(error) => error.path().map(Path::to_owned),
-        })
-        .collect()
+    entries.sort_by_key(DirEntry::file_name);
+    let below = |entry: &DirEntry| {
+        let inner = entry.path();
+        if entry.file_name().as_encoded_bytes().starts_with(b".") {
+            only(&inner, SubmissionContent::Hidden)
+        } else if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
+            submissions(&inner, language)
+        } else if inner.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("java")) {
+            read(&inner)
+        } else {
+            only(&inner, SubmissionContent::Other)
+        }
+    };
+    entries.iter().flat_map(below).collect()
 }

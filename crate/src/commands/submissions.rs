@@ -1,0 +1,89 @@
+//! Sorts the files of `steplog grade` into answers, each with the files whose classes it uses, and skipped files.
+
+use serde::Deserialize;
+
+use crate::experiment::reader::normalize;
+use crate::java::{OtherListings, Outline, Source};
+use crate::message::{Message, message};
+
+/// A path of the command line, or an entry below one.
+#[derive(Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub(crate) struct Submission {
+    pub path: String,
+    pub content: SubmissionContent,
+}
+
+#[derive(Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub(crate) enum SubmissionContent {
+    Java(String),
+    /// With the reason.
+    Unreadable(String),
+    Hidden,
+    EmptyFolder,
+    Other,
+}
+
+pub(super) struct Answer<'a> {
+    pub path: &'a str,
+    /// The program and then the files that it uses, each named by its path. Or why it cannot be read.
+    pub files: Result<Vec<Source>, &'a str>,
+}
+
+impl Submission {
+    /// `None` unless it is skipped.
+    pub(super) fn why_skipped(&self) -> Option<Message> {
+        match self.content {
+            SubmissionContent::Java(_) | SubmissionContent::Unreadable(_) => None,
+            SubmissionContent::Hidden => Some(message!("grade-hidden")),
+            SubmissionContent::EmptyFolder => Some(message!("grade-empty-folder")),
+            SubmissionContent::Other => Some(message!("grade-not-java")),
+        }
+    }
+}
+
+struct JavaFile<'a> {
+    source: Source,
+    /// Its folder, without the folders of its package.
+    root: Vec<&'a str>,
+    is_program: bool,
+    /// Another answer may have a class of the same name, so a program must be named after its class for this.
+    offers_classes: bool,
+}
+
+impl JavaFile<'_> {
+    fn of(Submission { path, content }: &Submission) -> Option<JavaFile<'_>> {
+        let SubmissionContent::Java(text) = content else { return None };
+        let text = normalize(text);
+        let outline = Outline::of_text(&text);
+        let mut root = Vec::from_iter(path.split(['/', '\\']).filter(|part| !matches!(*part, "" | ".")));
+        let stem = root.pop().and_then(|name| name.split('.').next());
+        let package = Vec::from_iter(outline.package.iter().flat_map(|package| package.split('.')));
+        root.truncate(root.strip_suffix(&package[..]).unwrap_or(&root).len());
+        let is_program = outline.is_fragment() || outline.main_class().is_some();
+        let offers_classes = !is_program || outline.classes().any(|class| Some(class) == stem);
+        Some(JavaFile { source: Source::new(path.clone(), &text, ""), root, is_program, offers_classes })
+    }
+}
+
+/// A file with only classes belongs to the programs beside it that use it. If none does, it is an answer itself.
+pub(super) fn answers(submissions: &[Submission]) -> Vec<Answer<'_>> {
+    let files = Vec::from_iter(submissions.iter().map(JavaFile::of));
+    let with_classes = |own: &JavaFile<'_>| {
+        let others = files.iter().flatten().filter(|it| own.is_program && it.offers_classes && it.root == own.root);
+        OtherListings::new(&Vec::from_iter(others.map(|it| it.source.clone()))).with_dependencies(&own.source)
+    };
+    let sources = Vec::from_iter(files.iter().map(|file| file.as_ref().map(with_classes).unwrap_or_default()));
+    let is_used = |path: &str| sources.iter().flat_map(|all| all.iter().skip(1)).any(|used| used.name == path);
+    let mut answers = Vec::new();
+    for ((Submission { path, content }, file), sources) in submissions.iter().zip(&files).zip(&sources) {
+        if let SubmissionContent::Unreadable(why) = content {
+            answers.push(Answer { path, files: Err(why) });
+        } else if file.as_ref().is_some_and(|file| file.is_program || !is_used(path)) {
+            answers.push(Answer { path, files: Ok(sources.clone()) });
+        }
+    }
+    answers
+}
