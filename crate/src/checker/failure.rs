@@ -38,7 +38,6 @@ pub struct Failure {
     /// The uncaught exceptions, or why the program last exited with an error, or else what an executor's task threw.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) exception: Option<Message>,
-    #[serde(skip)]
     pub(crate) faults: Vec<ExerciseFault>,
     /// The line that the last fault interrupted, or else the last one that concerns the item.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -13,11 +13,14 @@
 //! | `history` | what has happened to a record |
 //! | `requirements` | which requirement a run does not meet |
 //! | `failure` | a failing run, in words and as a journal |
+//! | `linked_faults` | the kinds of fault in an earlier release's link |
 //! | `verdict` | what was tried, and the result |
 
 mod failure;
 mod frame_faults;
 mod history;
+#[cfg(target_arch = "wasm32")]
+pub(crate) mod linked_faults;
 mod points;
 mod requirements;
 mod round;
@@ -31,7 +34,7 @@ use self::round::{Round, RoundKind};
 use self::trial::Status;
 use self::verdict::RunCounts;
 pub(crate) use self::verdict::{Verdict, checked_with};
-use crate::experiment::exercise::DataSet;
+use crate::experiment::exercise::{DataSet, ExerciseFault};
 use crate::experiment::java::generate_scheduled;
 use crate::history::unplayable::RunError;
 use crate::java::CompileError;
@@ -48,6 +51,8 @@ pub(crate) struct Checker {
     /// With the reader's program.
     data_sets: Vec<DataSet>,
     round: Round,
+    /// The kinds that each round tries before the others, in this order. That changes no run.
+    pub first_faults: Vec<ExerciseFault>,
     /// How many rounds have begun.
     rounds: usize,
     runs: RunCounts,
@@ -64,7 +69,15 @@ impl Checker {
         }
         let first = data_sets.first().ok_or(CheckError::NoExercise)?.clone();
         let round = Round::new(first, RoundKind::First).map_err(CheckError::Run)?;
-        Ok(Checker { data_sets, round, rounds: 1, runs: RunCounts::default(), is_threaded: false, uncaught: None })
+        Ok(Checker {
+            data_sets,
+            round,
+            first_faults: Vec::new(),
+            rounds: 1,
+            runs: RunCounts::default(),
+            is_threaded: false,
+            uncaught: None,
+        })
     }
 
     /// How many runs have passed, and how many there may be in all.
@@ -94,7 +107,7 @@ impl Checker {
                 self.is_threaded |= trial.trace.is_threaded;
                 self.uncaught = self.uncaught.take().or_else(|| failure::uncaught(trial));
             }
-            if !self.round.start_next_run() && !self.start_next_round()? {
+            if !self.round.start_next_run(&self.first_faults) && !self.start_next_round()? {
                 return Ok(Some(Verdict::passed(&self.runs, &self.data_sets, self.uncaught.take())));
             }
         }

@@ -16,6 +16,7 @@ use crate::history::unplayable::RunError;
 use crate::lab::Lab;
 use crate::node::Rng;
 use crate::sim::NoTrace;
+use crate::sorting::SharedSort;
 
 /// Of one kind of fault: in the first round, and in a later one for a short and for a long fault.
 const POINTS_MAX: usize = 100;
@@ -124,21 +125,27 @@ impl Round {
     }
 
     /// False if the run that has passed was the last.
-    pub fn start_next_run(&mut self) -> bool {
+    pub fn start_next_run(&mut self, first_faults: &[ExerciseFault]) -> bool {
         let steps = self.trial.trace.steps.as_slice().into();
         let of_kind = |fault: &ExerciseFault| points(*fault, &steps, self.kind.points_max(*fault));
         let all = || self.exercise.faults.iter().flat_map(of_kind).filter(|point| self.trial.can_inject(point));
         match self.trial.points.as_slice() {
             [] => {
-                // It comes last, so that a program that fails at any expiry is told of the plain one.
-                let last = all().filter(|point| point.is(Variation::LongFailover));
-                self.untried = all().filter(|point| !point.is(Variation::LongFailover)).chain(last).rev().collect();
+                self.untried = all().collect();
+                // The long failover comes last, so that a program that fails at any expiry is told of the plain one.
+                self.untried.shared_sort_by_key(|point| {
+                    let rank = first_faults.iter().position(|fault| *fault == point.fault);
+                    (rank.unwrap_or(usize::MAX), point.is(Variation::LongFailover))
+                });
+                self.untried.reverse();
                 (self.baseline, self.exits) = (self.trial.trace.history.clone(), self.trial.has_exited());
             }
             [first] if self.kind == RoundKind::First && first.is_paired() => {
                 let is_repeatable = !first.fault.is_once_in_a_run();
                 let follows = |next: &Point| next.begins() > first.at && (is_repeatable || next.fault != first.fault);
-                self.passed.push((first.clone(), all().filter(Point::is_paired).filter(follows).collect()));
+                // The pairs must not depend on which kind was tried first.
+                let index = self.passed.partition_point(|(other, _)| other.fault <= first.fault);
+                self.passed.insert(index, (first.clone(), all().filter(Point::is_paired).filter(follows).collect()));
             }
             _ => {}
         }

@@ -65,7 +65,9 @@ impl Variant {
 }
 
 /// `docs/embed/exercises.md` says where each is injected.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum ExerciseFault {
     Crash,
     LostResponse,

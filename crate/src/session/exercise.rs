@@ -42,6 +42,17 @@ impl Session {
         self.knob_entries().chain([program]).map(|entry| entry.to_string()).collect()
     }
 
+    /// The kinds of fault that the actions of a link stand for, each once.
+    #[cfg(target_arch = "wasm32")]
+    pub(crate) fn linked_faults(&self, actions: &[String]) -> Vec<&'static str> {
+        let entries = actions.iter().filter_map(|text| Entry::parse(text, &self.variant().experiment));
+        let mut names = Vec::new();
+        for fault in entries.flat_map(|entry| crate::checker::linked_faults::kinds_of(&entry.action)) {
+            names.extend((!names.contains(&fault.name())).then(|| fault.name()));
+        }
+        names
+    }
+
     /// With the session's seed, or the run that it shows for a failure would be another one.
     #[cfg_attr(not(target_arch = "wasm32"), allow(dead_code))]
     pub(crate) fn checker(&self, text: &str) -> Result<Checker, CheckError> {

@@ -14,8 +14,11 @@ use crate::session::ExerciseView;
 /// The names of the APIs at which this kind of fault is injected.
 #[wasm_bindgen(js_name = faultApis)]
 pub fn fault_apis(kind: &str) -> Vec<String> {
-    let faults = ExerciseFault::ALL.into_iter().filter(|(name, _)| *name == kind);
-    faults.flat_map(|(_, fault)| fault.apis()).map(|api| api.name().to_owned()).collect()
+    fault_named(kind).iter().flat_map(|fault| fault.apis()).map(|api| api.name().to_owned()).collect()
+}
+
+fn fault_named(name: &str) -> Option<ExerciseFault> {
+    ExerciseFault::ALL.into_iter().find_map(|(known, fault)| (known == name).then_some(fault))
 }
 
 /// The order in which to try `count` points.
@@ -39,6 +42,12 @@ pub struct CheckProgress {
 
 #[wasm_bindgen]
 impl Checker {
+    /// Call it before `work`. An unknown kind is ignored.
+    #[wasm_bindgen(js_name = tryFirst)]
+    pub fn try_first(&mut self, kinds: Vec<String>) {
+        self.0.first_faults = kinds.iter().filter_map(|kind| fault_named(kind)).collect();
+    }
+
     /// Simulates for about `budget_ms`. Do not call it after a verdict.
     pub fn work(&mut self, budget_ms: f64) -> Result<Ts<CheckProgress>> {
         let verdict = self.0.work(&mut deadline_after(budget_ms)).map_err(|error| error.to_message())?;
@@ -57,6 +66,12 @@ impl Session {
     #[wasm_bindgen(js_name = programActions)]
     pub fn program_actions(&self, client: String, text: String) -> Vec<String> {
         self.0.program_actions(client, text)
+    }
+
+    /// The kinds of fault that the actions of a link stand for.
+    #[wasm_bindgen(js_name = linkedFaults)]
+    pub fn linked_faults(&self, actions: Vec<String>) -> Vec<String> {
+        self.0.linked_faults(&actions).into_iter().map(str::to_owned).collect()
     }
 
     /// Throws if the text does not compile.

@@ -21,8 +21,11 @@ export interface Link {
   /** In the playground, what replaces the lab's own experiment: a built-in one, or a compressed file. */
   preset: string;
   file: string;
-  /** Whether Java programs ran at the same instants for its author as they do here. */
-  hasCurrentTiming: boolean;
+  /**
+   * The kinds of fault under which an exercise's program fails, or false if this is no run that a check has found.
+   * Links before 0.5.0 do not say.
+   */
+  failure: string[] | false | undefined;
   /** Whether its end is missing. The parameter that was cut is left out. */
   truncated: boolean;
   /** Its parameters, as they were given. */
@@ -30,8 +33,9 @@ export interface Link {
 }
 
 const VERSION = "3";
-/** Rises when a release moves the instants at which Java programs reach their lines. Links of 0.3.0 state none. */
-const JAVA_TIMING = "2";
+/** The values of `failure` that are no kinds of fault. */
+const NO_FAILURE = "none";
+const WITHOUT_FAULTS = "without-faults";
 /** The last parameter of a complete link. */
 const END = "end";
 /** The query parameter that carries a link on a page whose fragment is not ours. */
@@ -45,7 +49,6 @@ export function linkParameters(name: string, run: ShownRun, extra: Record<string
   if (step === undefined) parameters.set("at", position.atEnd ? "end" : String(position.us));
   else parameters.set("step", String(step + 1));
   for (const [key, value] of Object.entries(extra)) if (value) parameters.set(key, value);
-  if (lesson.clients.some(({ isJava }) => isJava)) parameters.set("timing", JAVA_TIMING);
   for (const action of run.session?.linkActions() ?? []) parameters.append("act", action);
   parameters.set(END, "1");
   return parameters.toString();
@@ -56,10 +59,13 @@ export function playgroundParameters(
   name: string,
   run: ShownRun,
   base: Partial<Pick<Link, "preset" | "file">>,
+  failingFaults?: string[],
 ): string {
-  const { position } = run.state;
+  const { position, lesson } = run.state;
   const state = { ...run.state, step: undefined, position: { ...position, atEnd: false } };
-  return linkParameters(name, { session: run.session, state }, { mode: "playground", ...base });
+  const failure = failingFaults ? failingFaults.join() || WITHOUT_FAULTS : NO_FAILURE;
+  const extra = { mode: "playground", ...base, ...(lesson.isExercise && { failure }) };
+  return linkParameters(name, { session: run.session, state }, extra);
 }
 
 /** The host page's URL with the link added. A fragment that the page uses for itself is kept. */
@@ -95,10 +101,15 @@ export function parseLink(text: string): Link {
     playground: parameters.get("mode") === "playground",
     preset: parameters.get("preset") ?? "",
     file: parameters.get("file") ?? "",
-    hasCurrentTiming: parameters.get("timing") === JAVA_TIMING,
+    failure: failureOf(parameters.get("failure")),
     truncated,
     text,
   };
+}
+
+function failureOf(value: string | null): Link["failure"] {
+  if (value === null) return undefined;
+  return value !== NO_FAILURE && value.split(",").filter((kind) => kind !== WITHOUT_FAULTS);
 }
 
 function destinationOf(parameters: URLSearchParams): Destination | undefined {

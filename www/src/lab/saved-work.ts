@@ -9,7 +9,7 @@ export const FILE_NAME = "experiment.toml";
 export class SavedWork {
   readonly #key: string | undefined;
   /** The link that the page was opened with. Work on it is kept apart from the reader's own. */
-  readonly #origin: string;
+  readonly origin: Link | undefined;
   /** By program: the Java in the editor, whether or not it has run. No change of the run removes it. */
   readonly java: SavedTexts;
   /** Under `FILE_NAME`: the experiment file in the editor, until it is run. */
@@ -18,13 +18,17 @@ export class SavedWork {
   /** Without a name nothing is kept. That is for a hidden playground, where the reader could not see earlier work. */
   constructor(name?: string, origin?: Link) {
     this.#key = name && savedWorkKey(name) + (origin ? ":link" : "");
-    this.#origin = origin?.text ?? "";
+    this.origin = origin;
     // Up to release 0.3.0, all links shared their texts, and the file had a key of its own.
     const draft = this.#read(":draft");
     if (draft) this.#migrate(":draft", ":files", new URLSearchParams({ [FILE_NAME]: draft }).toString());
     if (origin) this.#migrate(":java", ":java", this.#read(":java"));
     this.java = new SavedTexts(this.#key && `${this.#key}:java${this.#origin}`);
     this.files = new SavedTexts(this.#key && `${this.#key}:files${this.#origin}`);
+  }
+
+  get #origin(): string {
+    return this.origin?.text ?? "";
   }
 
   #migrate(from: string, to: string, texts: string): void {

@@ -21,8 +21,8 @@ const en = {
   solution: "Solution",
   useSolution: "Put it in the editor",
   reset: "Reset",
-  otherTiming:
-    "This run is from an earlier version, so its fault may hit another line. Check finds a failing run again.",
+  foundAgain: "This failure was found by checking the link's program again.",
+  replayLink: "Replay the link exactly",
   resetHint: "Back to the starter. You can restore your edits afterwards.",
 };
 
@@ -47,7 +47,8 @@ const zh: ExerciseMessages = {
   solution: "参考答案",
   useSolution: "放入编辑器",
   reset: "重置",
-  otherTiming: "这次运行来自较早的版本，故障可能落在另一行。点击“检查”可以重新找到失败的运行。",
+  foundAgain: "这次失败是重新检查链接中的程序后找到的。",
+  replayLink: "按链接原样重放",
   resetHint: "恢复初始代码。之后仍可恢复你的修改。",
 };
 

@@ -18,11 +18,12 @@ interface Editing {
 }
 
 export function verdictView(
-  { progress, result, showsResult, view }: Exercise,
+  exercise: Exercise,
   editing: Editing,
   language: Language,
 ): TemplateResult | typeof nothing {
   const text = exerciseMessages[language];
+  const { progress, result, showsResult, view, replacedActions } = exercise;
   if (progress)
     return html`<div class="verdict">
       <progress aria-label=${text.checking} value=${progress.runs} max=${progress.total}></progress>
@@ -53,7 +54,8 @@ export function verdictView(
     </p>
     <p>
       ${editing.button(label, show)}
-      <span>${isEdited ? text.edited : summary[language]}</span>
+      ${replacedActions ? editing.button(text.replayLink, () => exercise.replayLink(replacedActions), "link") : nothing}
+      <span>${isEdited ? text.edited : replacedActions ? text.foundAgain : summary[language]}</span>
     </p>
     <ol>
       ${failure.history.map((sentence) => html`<li>${withInlineCode(sentence[language])}</li>`)}

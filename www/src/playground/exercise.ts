@@ -4,6 +4,7 @@ import { html, nothing, type TemplateResult } from "lit";
 
 import type { CheckProgress, ExerciseView, Verdict } from "../engine/index.js";
 import { nextTask } from "../engine/scheduler.js";
+import type { Link } from "../lab/link.js";
 import { exerciseMessages } from "../messages/exercise.js";
 import type { Language } from "../messages/language.js";
 import { withInlineCode } from "./inline-code.js";
@@ -15,6 +16,8 @@ const SLICE_MS = 25;
 interface Listener {
   changed(): void;
   checked(verdict: Verdict): void;
+  /** The run has been replaced, or is now known to fail. */
+  linkChanged(): void;
   showCode(): void;
 }
 
@@ -23,11 +26,15 @@ export class Exercise {
   /** While a check is running. */
   progress: CheckProgress | undefined;
   /** Of the last check that has ended, with the code that it checked and the journal of its run. */
-  result: { verdict: Verdict; text: string; journal: string } | undefined;
+  result: { verdict: Verdict; text: string; journal: string | undefined } | undefined;
   showsSolution = false;
+  /** The actions of the link that was opened, if the result has another run. */
+  replacedActions: string[] | undefined;
   readonly #run: LiveRun;
   readonly #programs: JavaPrograms;
   readonly #listener: Listener;
+  /** The failure that an opened link states, with the journal of its run, until a check has a verdict. */
+  #stated: { faults: string[]; journal: string } | undefined;
   #hints = 0;
   #checking = new AbortController();
 
@@ -47,28 +54,81 @@ export class Exercise {
     return JSON.stringify(this.#run.journal.map(({ us, action }) => [us, action]));
   }
 
+  /** For a link: the kinds of fault under which the picture's run fails. Undefined if it is no failing run. */
+  get failingFaults(): string[] | undefined {
+    if (this.showsResult) return this.result?.verdict.failure?.faults;
+    return this.#stated?.journal === this.#journal ? this.#stated.faults : undefined;
+  }
+
   /** Ends by opening the result's run. Rejects if the text does not compile. */
   async check(text: string): Promise<void> {
+    const verdict = await this.#check(text, [], async ({ failure }) => {
+      await this.#programs.load(this.view.program, text, failure?.actions);
+      return this.#journal;
+    });
+    if (verdict) this.#listener.checked(verdict);
+  }
+
+  /**
+   * A fault at one microsecond may hit another line in another release, so a link to a failing run is checked again.
+   * `origin` is the link that the reader followed, and `link` is that or the saved work.
+   */
+  async checkLink(link: Link, origin: Link | undefined): Promise<void> {
+    const run = this.#run;
+    const { program } = this.view;
+    // In saved work that does not state a failure, the faults may be the only copy of what the reader has tried.
+    const found = link.text === origin?.text ? run.session.linkedFaults(link.actions) : [];
+    const faults = link.failure ?? (found.length > 0 && found);
+    // The run of a check always has its program, even the starter.
+    const [text] = run.journal.flatMap(({ action }) => (action.kind === "program" && action.client === program ? action.text : []));
+    if (!faults || text === undefined || link.truncated) return;
+    this.#stated = { faults, journal: this.#journal };
+    await this.#check(text, faults, async ({ failure }) => {
+      this.#stated = undefined;
+      if (!failure) return undefined;
+      await this.#programs.load(program, text, failure.actions, run.state.position.us);
+      const { actions } = origin ?? link;
+      if (JSON.stringify(actions) !== JSON.stringify(run.session.linkActions())) this.replacedActions = actions;
+      return this.#journal;
+    });
+  }
+
+  /** Its faults may have been placed by hand. */
+  async replayLink(actions: string[]): Promise<void> {
+    await this.#run.openLink(actions, this.#run.state.position.us);
+    this.#listener.linkChanged();
+  }
+
+  /** `open` resolves to the journal of the verdict's run, if it has opened that. Undefined after `cancel`. */
+  async #check(
+    text: string,
+    firstFaults: string[],
+    open: (verdict: Verdict) => Promise<string | undefined>,
+  ): Promise<Verdict | undefined> {
     this.cancel();
+    this.replacedActions = undefined;
     const { signal } = (this.#checking = new AbortController());
     this.#show({ runs: 0, total: 1 });
     [this.result, this.showsSolution] = [undefined, false];
     await nextTask();
-    if (signal.aborted || this.#run.isClosed) return;
+    if (signal.aborted || this.#run.isClosed) return undefined;
     let checker;
     try {
       checker = this.#run.session.checker(text);
+      checker.tryFirst(firstFaults);
       while (!signal.aborted && !this.#run.isClosed) {
         const progress = checker.work(SLICE_MS);
         if (progress.verdict) {
-          await this.#programs.load(this.view.program, text, progress.verdict.failure?.actions);
-          if (signal.aborted || this.#run.isClosed) return;
-          this.result = { verdict: progress.verdict, text, journal: this.#journal };
-          return this.#listener.checked(progress.verdict);
+          const journal = await open(progress.verdict);
+          if (signal.aborted || this.#run.isClosed) break;
+          this.result = { verdict: progress.verdict, text, journal };
+          this.#listener.linkChanged();
+          return progress.verdict;
         }
         if (progress.runs !== this.progress?.runs) this.#show(progress);
         await nextTask();
       }
+      return undefined;
     } finally {
       checker?.free();
       if (!signal.aborted) this.#show(undefined);

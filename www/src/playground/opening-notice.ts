@@ -1,7 +1,6 @@
 // What is wrong with the link or the file that a playground has opened.
 
 import type { Link } from "../lab/link.js";
-import { exerciseMessages } from "../messages/exercise.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import type { LiveRun } from "./live-run.js";
@@ -11,14 +10,11 @@ const SKIPPED_SHOWN = 5;
 
 /** `unread` are the link's actions that this version cannot read. */
 export function openingNotice(run: LiveRun, link: Link | undefined, unread: string[], language: Language): string {
-  const [text, skipped, { session, journal, state }] = [labMessages[language], [...unread, ...run.unapplied], run];
+  const [text, skipped, { session, state }] = [labMessages[language], [...unread, ...run.unapplied], run];
   if (link?.truncated) return text.linkTruncated;
   const problems =
     skipped.length > 0
       ? [session.linkError()?.[language], text.linkUnapplied(skipped.slice(0, SKIPPED_SHOWN))]
       : state.lesson.warnings.map((warning) => text.warning(warning[language]));
-  // A check places a crash right after an effect, to the microsecond.
-  const hasCrash = journal.some(({ action }) => action.kind === "client" && action.command === "crash");
-  const mayDiffer = link?.hasCurrentTiming === false && state.lesson.isExercise && (hasCrash || skipped.length > 0);
-  return [...problems, mayDiffer && exerciseMessages[language].otherTiming].filter(Boolean).join("\n");
+  return problems.filter(Boolean).join("\n");
 }

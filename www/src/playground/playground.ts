@@ -220,9 +220,13 @@ export class StepPlayground extends Viewer<LiveRun> {
     const [changed, view] = [(): void => this.requestUpdate(), run.session.exercise()];
     const checked = ({ failure }: Verdict): void =>
       this.#emit("step-verdict", { experiment: run.state.lesson.name, passed: failure === undefined });
+    const linkChanged = (): void => {
+      this.notice = openingNotice(run, undefined, [], this.language);
+      this.#acted();
+    };
     const java = new JavaPrograms(run, changed, view !== undefined || (this.opening.isLesson && !isNew));
     const exercise =
-      view && new Exercise(view, run, java, { changed, checked, showCode: () => this.showPanel("java") });
+      view && new Exercise(view, run, java, { changed, checked, linkChanged, showCode: () => this.showPanel("java") });
     this.open = { run, scenario, java, exercise };
     this.shownJava = this.#programToShow(run, isNew);
     // A challenge's banner already takes room from the picture.
@@ -247,6 +251,8 @@ export class StepPlayground extends Viewer<LiveRun> {
       saved.files.discard(FILE_NAME);
       this.#acted();
     }
+    if (link && !isNew)
+      exercise?.checkLink(link, saved.origin).catch((error: unknown) => this.showError(messageOf(error, this.language)));
     if (isFirst) this.#emit("step-ready", this.#status(run));
     void repeatClicks([...removeStaticOpening(), ...this.#earlyClicks.splice(0)], this).then((isComplete) => {
       if (!isComplete) this.notice = playgroundMessages[this.language].clickNotRepeated;
@@ -261,7 +267,9 @@ export class StepPlayground extends Viewer<LiveRun> {
   }
 
   #link(): string {
-    return this.open ? playgroundParameters(this.opening.source.name, this.open.run, this.open.scenario.base) : "";
+    if (!this.open) return "";
+    const { run, scenario, exercise } = this.open;
+    return playgroundParameters(this.opening.source.name, run, scenario.base, exercise?.failingFaults);
   }
 
   #save(): void {

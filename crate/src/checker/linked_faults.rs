@@ -1,0 +1,31 @@
+//! Tells the kinds of fault from a run's actions, for the links of releases that did not state them.
+
+use crate::experiment::exercise::ExerciseFault;
+use crate::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
+use crate::history::action::{FrameFaultKind, UserAction};
+use crate::wire::ErrorCode;
+
+/// The likeliest first. An action may belong to several kinds: a hang ends with a crash, and an expiry is a long outage.
+pub(crate) fn kinds_of(action: &UserAction) -> &'static [ExerciseFault] {
+    match action {
+        UserAction::FrameFault { fault: FrameFaultKind::CutAfter, .. } => &[ExerciseFault::LostResponse],
+        UserAction::FrameFault { fault: FrameFaultKind::Hold, .. } => &[ExerciseFault::Slow],
+        UserAction::FrameError { code, .. } => match ErrorCode(*code) {
+            ErrorCode::INVALID_RECORD => &[ExerciseFault::Reject],
+            ErrorCode::NOT_ENOUGH_REPLICAS => &[ExerciseFault::RetriableError],
+            _ => &[],
+        },
+        UserAction::Control(control) => match control {
+            Control::Client { command: ClientCommand::Crash, .. } => &[ExerciseFault::Crash],
+            Control::Client { command: ClientCommand::Close, .. } => &[ExerciseFault::Shutdown],
+            Control::ProcessingTime { .. } => &[ExerciseFault::Hang],
+            Control::AddInstance { .. } => &[ExerciseFault::Rebalance],
+            Control::Java { fault: JavaFault::Throw | JavaFault::ThrowOnce, .. } => &[ExerciseFault::Throw],
+            Control::Java { fault: JavaFault::Pause, .. } => &[ExerciseFault::Pause],
+            Control::Node { command: NodeCommand::Isolate, .. } => &[ExerciseFault::Failover],
+            Control::Node { command: NodeCommand::Kill, .. } => &[ExerciseFault::Outage, ExerciseFault::Expiry],
+            _ => &[],
+        },
+        _ => &[],
+    }
+}
