@@ -7,6 +7,7 @@ import { PHONE, axeViolations, expect, test, type Lab } from "./lab.js";
 const editor = ({ element }: Lab): Locator => element.locator(".cm-content");
 const verdict = ({ element }: Lab): Locator => element.locator(".verdict");
 const CURE = "while (running) { for (var r : consumer.poll(Duration.ofSeconds(1))) handle(r); consumer.commitSync(); }";
+const REPLAY = "Replay the link exactly";
 
 async function open(lab: Lab, link = ""): Promise<void> {
   await lab.open("lose-no-order", "", link);
@@ -36,9 +37,50 @@ test("a check names the crash, and one click opens its run at that line", async 
   await lab.button("Run").click();
   await expect(verdict(lab)).toHaveText(/^\s*The last check failed in a different run\.\s+Show the failing run\s*$/);
   await page.evaluate(() => localStorage.clear());
+  expect(new URLSearchParams(link).get("failure")).toBe("crash");
   await open(lab, link);
+  await expect(verdict(lab)).toContainText("was never billed");
+  await expect(lab.button(REPLAY)).toHaveCount(0);
   await lab.button("+10 s").click();
   await expect(lab.element.locator(".counters")).toContainText("never processed");
+});
+
+/** Its crash comes before the first poll has returned, and does no harm. */
+function linkWithCrash(program: string, more = ""): string {
+  const actions = [
+    `java.Billing.=${program}`,
+    "do.300500_0.client/Billing/crash",
+    "do.800500_0.client/Billing/restart",
+  ];
+  const acts = new URLSearchParams(actions.map((action) => ["act", action]));
+  return `lab=lose-no-order&v=3&seed=1&at=12000000&mode=playground${more}&${acts}&end=1`;
+}
+
+test("a link whose crash has moved shows the failure, and can be replayed exactly", async ({ lab, page }) => {
+  const wrong =
+    "while (running) { var all = consumer.poll(Duration.ZERO); consumer.commitSync(); for (var r : all) handle(r); }";
+  const counters = lab.element.locator(".counters");
+  await open(lab, linkWithCrash(wrong));
+  await expect(verdict(lab)).toContainText(/was never billed\.\s+The process crashed/);
+  await expect(counters).toContainText("never processed");
+  await page.reload();
+  await lab.button(REPLAY).click();
+  await expect(verdict(lab)).toContainText("failed in a different run");
+  await expect(counters).not.toContainText("never processed");
+  await lab.expectStatus({ link: expect.stringMatching(/failure=none.*do\.300500_/) });
+
+  await open(lab, linkWithCrash(wrong, "&failure=throw"));
+  await expect(verdict(lab)).toContainText("An injected exception");
+  await open(lab, linkWithCrash(wrong, "&failure=none"));
+  await expect(verdict(lab)).toHaveCount(0);
+});
+
+test("a link with a crash that its program survives keeps its run, and solves nothing", async ({ lab, page }) => {
+  await page.addInitScript(`addEventListener("step-verdict", () => (window.hasVerdict = true))`);
+  await open(lab, linkWithCrash(CURE));
+  await expect(verdict(lab)).toContainText("passed, but did not include this run");
+  expect((await lab.status()).link).toContain("do.300500_");
+  expect(await page.evaluate("window.hasVerdict")).toBeUndefined();
 });
 
 test("the reader's code survives a reload, passes, and is in its link", async ({ lab, page }) => {
@@ -120,4 +162,6 @@ test("the settings dialog shows what a whole class has set, and replaces it", as
   await expect(lab.popover.getByRole("list", { name: "Current settings" })).toContainText("acks=1");
   await lab.set("app", "acks=0");
   await expect(lab.element.getByRole("tabpanel")).toContainText("offset=-1");
+  await expect(lab.counter("reported as sent")).toHaveText("1");
+  await expect(lab.counter("acknowledged")).toHaveCount(0);
 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 
-import { type Failure } from "../../www/pkg/steplog.js";
+import { type Failure, compile } from "../../www/pkg/steplog.js";
 import { type Exercise, type ExpectedFailure, check, exercises, openProgram } from "./exercises.ts";
 
 const STARTERS: Record<string, ExpectedFailure> = {
@@ -18,7 +18,7 @@ const STARTERS: Record<string, ExpectedFailure> = {
   outbox: { problem: /order-1 is in the table, but was never published/, faults: ["crash"] },
 };
 
-/** The page's verdict names a fault only in its sentence. */
+/** The sentence of each kind of fault. */
 const CAUSES: Record<string, RegExp> = {
   crash: /^The process crashed/,
   "lost-response": /^The response was lost|^The connection closed/,
@@ -40,7 +40,7 @@ const faultsOf = ({ causes }: Failure): string[] =>
     Object.keys(CAUSES).filter((fault) => CAUSES[fault]?.test(en.replace("A second fault followed. ", ""))),
   );
 
-function assertReplays(exercise: Exercise, text: string, { actions, us }: Failure): void {
+function assertReplays(exercise: Exercise, text: string, { actions, us, faults }: Failure): void {
   const session = openProgram(exercise, text, actions);
   const { unapplied, stopped } = session.work(Infinity);
   assert.deepEqual({ unapplied, stopped }, { unapplied: [], stopped: undefined });
@@ -48,6 +48,8 @@ function assertReplays(exercise: Exercise, text: string, { actions, us }: Failur
   session.work(Infinity);
   session.seek(us);
   assert.equal(session.position().us, us);
+  const linked = session.linkedFaults(actions);
+  for (const fault of faults) assert.ok(linked.includes(fault), `an earlier link would not tell ${fault}`);
   // The first action selects the data set.
   assert.deepEqual(session.linkActions(), [...session.programActions(exercise.program, text), ...actions.slice(1)]);
   session.free();
@@ -142,6 +144,26 @@ describe("a verdict", () => {
     const { causes } = failureOf("keep-the-order", ({ starter }) => `props.put("acks", "0");\n${starter}`);
     assert.match(causes[0]?.en ?? "", /^The connection closed right after the producer sent/);
   });
+});
+
+test("a broker's fault hits the partition that the program writes to, whichever topic is declared first", () => {
+  const send = (partition: number): string =>
+    `producer.send(new ProducerRecord<>("orders", ${partition}, "k", "order-${partition}")).get();`;
+  const faultsWith = (fault: string, text: string): string[] | undefined => {
+    const source = `cluster.node = [{ roles = ["broker"] }, { roles = ["broker"] }, { roles = ["broker"] }, { roles = ["controller"] }]
+      topic = [{ name = "audit", assignment = [[1]] }, { name = "orders", assignment = [[1, 2], [3, 2]] }]
+      client = [{ name = "Shop", kind = "producer", java = '${send(0)}' }]
+      [exercise]
+      client = "Shop"
+      task = "Send the order."
+      faults = ["${fault}"]
+      requirement = [{ kind = "all-in", items.values = ["order-1"], in.topic = "orders", text = "{item} was lost." }]`;
+    return check({ bytes: compile("ship", "ship.toml", source) }, text + send(1)).failure?.faults;
+  };
+  assert.deepEqual(faultsWith("failover", `props.put("acks", "1");`), ["failover"]);
+  assert.deepEqual(faultsWith("failover", `producer.send(new ProducerRecord<>("audit", "a")).get();`), undefined);
+  assert.deepEqual(faultsWith("outage", `props.put("delivery.timeout.ms", 40000);`), ["outage"]);
+  assert.deepEqual(faultsWith("expiry", ""), ["expiry"]);
 });
 
 for (const exercise of exercises)

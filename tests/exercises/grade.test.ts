@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { describe, test } from "node:test";
 
 import { root } from "../../www/scripts/root.mjs";
@@ -37,6 +37,8 @@ test("a complete file for an IDE gets the verdict of its fragment, at its own li
   const whole = (...args: string[]): string => execFileSync(steplog, ["java", ...args], { encoding: "utf8" });
   const fragment = join(import.meta.dirname, "lose-no-order/async-before-work.java");
   assert.match(grade("lose-no-order", whole(fragment)), /The process crashed.*Whole.java:\d+: handle\(record\);\n$/s);
+  const edited = whole(fragment).replace("println(record", 'println("billed " + record');
+  assert.match(grade("lose-no-order", edited), /Line \d+ declares its own `handle`, or an edited copy/);
   assert.match(grade("keep-the-order", whole("keep-the-order", "Shop").replace('"false"', '"true"')), /^Passed/);
   assert.match(grade("survive-a-failover", whole("survive-a-failover", "Shop").replace('"1"', '"all"')), /^Passed/);
 });
@@ -114,7 +116,7 @@ for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [s
       assert.equal(status, 1);
       assert.match(
         stdout,
-        /ann.A.java +passed\n.*bob.java +failed +order-1 .*\n.*Broken.java +error +Broken.java:1:.*\n\n1 of 3 passed/,
+        /ann.A.java +passed\n.*bob.java +failed +order-1 .*\n.*Broken.java +error +Broken.java:1:.*\n(.* skipped .*\n){3}\n1 of 3 passed, and 3 skipped/,
       );
       assert.match(stderr, /A.java is not valid UTF-8, and was read as GBK/);
       const { passed, files } = JSON.parse(grade("send-before-exit", "class", "Absent.java", "--json").stdout);
@@ -131,6 +133,41 @@ for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [s
           [join("class/bob.java"), false, false],
           ["Absent.java", false, true],
         ],
+      );
+    });
+
+    test("accounts for every file, and gives an answer the classes of its own folder only", () => {
+      const main = "import util.Sender;\nSender.send(producer, orders);";
+      const sender = (wait: string): string => `package util; public class Sender {
+        public static void send(Producer<String, String> producer, List<String> orders) throws Exception {
+          for (var order : orders) producer.send(new ProducerRecord<>("orders", order))${wait};
+        } }`;
+      for (const [path, text] of Object.entries({
+        "ann/Main.JAVA": main,
+        "ann/util/Sender.java": sender(".get()"),
+        "bob/Main.java": main,
+        "bob/Sender.java": sender(".got()"),
+        "cat.java": main,
+        "dan.java.txt": main,
+      })) {
+        mkdirSync(dirname(join(directory, "course", path)), { recursive: true });
+        writeFileSync(join(directory, "course", path), text);
+      }
+      const { files, skipped } = JSON.parse(grade("send-before-exit", "course", "--json").stdout);
+      const row = ({ file, passed, uses, error }: Report & { file: string; uses: string[] }) => [
+        file,
+        passed,
+        uses,
+        error?.split(":")[0],
+      ];
+      assert.deepEqual(files.map(row), [
+        [join("course/ann/Main.JAVA"), true, [join("course/ann/util/Sender.java")], undefined],
+        [join("course/bob/Main.java"), false, [join("course/bob/Sender.java")], join("course/bob/Sender.java")],
+        [join("course/cat.java"), false, [], join("course/cat.java")],
+      ]);
+      assert.deepEqual(
+        skipped.map(({ file }: { file: string }) => file),
+        [join("course/dan.java.txt")],
       );
     });
 

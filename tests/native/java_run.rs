@@ -318,6 +318,30 @@ fn an_experiment_with_java_runs_for_real_and_leaves_existing_topics_alone() {
 }
 
 #[test]
+fn on_an_existing_cluster_supplied_code_uses_only_the_topics_of_its_run() {
+    let files = Files::new();
+    let broker = Broker::start(&["--memory", "--set", "group.initial.rebalance.delay.ms=0"]);
+    let on_cluster = |paths: &[&str]| run(&[paths, &["--bootstrap", &broker.address]].concat());
+    let sender =
+        |topic: &str| files.write("Send.java", format!(r#"producer.send(new ProducerRecord<>({topic}, "v"));"#));
+    assert_eq!(on_cluster(&[&sender(r#""shop-orders""#)]).0, 0);
+    let text =
+        "while (consumer.poll(Duration.ofMillis(100)).isEmpty()) {} System.out.println(consumer.subscription());";
+    let reader = files.write("Depot.java", text);
+    assert_eq!(on_cluster(&[&sender(r#""shop.orders""#), &reader]), ended(0, "[shop.orders]\n", ""));
+
+    let lab = r#"topic = [{ name = "parcels" }]
+        client = [{ name = "Van", kind = "producer", program = "await send(parcels, box)" }, { name = "Depot", kind = "consumer" }]"#;
+    let (code, stdout, stderr) = on_cluster(&[&files.write("lab.toml", lab), &reader]);
+    assert!(code == 0 && stdout.contains("[parcels]"), "{stdout}{stderr}");
+
+    for (file, advice) in [(reader, "consumer.subscribe("), (sender("topic"), "does not declare `topic`")] {
+        let (code, _, stderr) = on_cluster(&[&file]);
+        assert!(code == 2 && stderr.contains(advice), "{code}: {stderr}");
+    }
+}
+
+#[test]
 fn an_experiment_with_an_endless_program_is_told_of_stop_at() {
     let files = Files::new();
     let text = "client = [{ name = 'a', kind = 'admin', java = 'Thread.sleep(Long.MAX_VALUE);' }]";

@@ -4,6 +4,8 @@ import { readFileSync } from "node:fs";
 export interface Released {
   about: string;
   link: string;
+  /** Of a failing run. */
+  problem?: string;
   /** Of a lesson at its end, and of a playground at the link's position. */
   outcome: Record<string, unknown>;
 }

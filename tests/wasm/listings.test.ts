@@ -1,10 +1,15 @@
 // What the compiler supplies to a listing, what it refuses to invent, and what it shows besides the output.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
 
 import { type Source, checkJava, jvmFiles } from "../../www/pkg/steplog.js";
 import { FEED, LISTINGS } from "../java/listings.ts";
+import { steplog } from "../support/binary.mjs";
 import { checkLast, runListing } from "../support/java-listing.ts";
+import { temporaryDirectory } from "../support/processes.mjs";
 
 const errorsOf = (...blocks: string[]): string =>
   checkLast(...blocks)
@@ -48,6 +53,12 @@ test("nothing is supplied that would hide a mistake or decide a branch", () => {
       `Function<String, Integer> size = it -> it.isEmpty() ? 0 : 1; size.apply(key);`,
       `String last = ""; while (last.isEmpty()) last += key;`,
     ].map((text) => [/`key`: declare/, text]),
+    ...[
+      `if (closed) save(1);`,
+      `if (!closed.get()) save(1);`,
+      `while (closed) save(1); while (!closed) save(2);`,
+      `void close() { closed = true; } void work() { if (closed) save(1); } work();`,
+    ].map((text) => [/`closed`: declare/, text]),
     [/class `Audit`/, `props.put("interceptor.classes", Audit.class.getName());`],
     [/expected `}`/, `while (running) {\n  for (int i : new int[1]) {\n    save(i);\n  save(2);\n}`],
     [/`key`: declare/, `var it = new ProducerRecord<>("t", key, "v"); if (it.key().equals("vip")) save(1);`],
@@ -165,6 +176,7 @@ test("tests run after the listing's own statements", () => {
 
 test("the offered declarations and imports compile", () => {
   for (const text of [
+    "if (!closed.get()) save(1);",
     "if (amount > limit && order.isPaid()) save(order.getId());",
     "import java.util.List;\nclass A { Properties a; Admin b; }",
   ])
@@ -172,7 +184,7 @@ test("the offered declarations and imports compile", () => {
 });
 
 test("each public class gets a file for javac", () => {
-  const files = jvmFiles(checkLast("public class A {}\npublic class B { Set<A> all; }").sources);
+  const files = jvmFiles(checkLast("public class A {}\npublic class B { Set<A> all; }").sources, []);
   assert.deepEqual(
     files.map(({ name, text }) => [name, text.match(/import|class \w/g)]),
     [
@@ -195,4 +207,73 @@ test("a failed send and an uncommitted transaction are named, whatever the progr
   assert.match(notice(`props.put("max.request.size", 10); ${FEED}`), /Failed to send 1 record.*RecordTooLarge/);
   assert.match(notice(`producer.beginTransaction(); ${FEED}`), /commitTransaction/);
   assert.equal(notice(`producer.beginTransaction(); ${FEED} producer.commitTransaction();`), "");
+});
+
+test("a supplied flag keeps its loop running until Ctrl-C, whatever its name", () => {
+  const work = "n++; Thread.sleep(500);";
+  for (const loop of [
+    `while (!stopRunning) { ${work} }`,
+    `while (notClosed && n >= 0) { ${work} }`,
+    `while (isRunning == false) { ${work} }`,
+    `for (;;) { if (noLongerRunning) break; ${work} }`,
+    `void stop() { halt.set(true); } do { ${work} } while (!(halt.get() || n < 0));`,
+  ]) {
+    const { sources, errors } = checkLast(`int n = 0; ${loop} System.out.println(n > 20);`);
+    assert.deepEqual(errors, [], loop);
+    assert.equal(printed(sources, 130), "true", loop);
+  }
+  assert.equal(printed(checkLast(`isEven = 4 % 2 == 0; if (isEven) System.out.println("even");`).sources), "even");
+});
+
+test("a complete file reads only the topics of its chapter and its own, or asks for them", () => {
+  const file = (text: string, topics: string[]): string => jvmFiles(checkLast(text).sources, topics)[0]?.text ?? "";
+  const poll = "consumer.poll(Duration.ZERO);";
+  assert.match(file(poll + FEED, ["shop.orders"]), /return Pattern.compile\("fed\|shop\\\\.orders"\);/);
+  assert.match(file(poll, []), /subscribe\(customaryTopics\(\)\).*throw new IllegalStateException/s);
+});
+
+test("a summary lists the records of a transaction by how that ended", () => {
+  const send = (value: string): string =>
+    `producer.beginTransaction(); producer.send(new ProducerRecord<>("t", "${value}")).get();`;
+  const commit = "producer.commitTransaction();";
+  const text = [send("a"), commit, send("b"), "producer.abortTransaction();", send("c"), commit, send("d")].join("");
+  assert.deepEqual(
+    runListing(checkLast(text).sources).summary.map(({ en }) => en),
+    [
+      "`initTransactions` succeeded",
+      "Sent 2 records to `t`: `a`, `c`",
+      "`commitTransaction` succeeded",
+      "Sent 1 record to `t`, and aborted the transaction: `b`",
+      "`abortTransaction` succeeded",
+      "Sent 1 record to `t` in a transaction without a successful commit: `d`",
+    ],
+  );
+});
+
+// `steplog run` has Kafka's delay of the first rebalance, so it decides which listings depend on that.
+test("a listing gets a note exactly if Kafka's rebalance delay changes its result", () => {
+  const file = join(temporaryDirectory("delay"), "Listing.java");
+  const poll = (ms: number): string => `consumer.poll(Duration.ofMillis(${ms}))`;
+  const seek = "for (var it : consumer.assignment()) { consumer.seek(it, 0); n++; }";
+  const noted = [
+    `${poll(1000)}; ${seek}`,
+    `n += ${poll(1000)}.count();`,
+    `for (int i = 0; i < 5; i++) n += ${poll(300)}.count();`,
+    `while (!${poll(2000)}.isEmpty()) n++;`,
+    `${poll(5000)}; ${seek}`,
+    `for (int i = 0; i < 5; i++) n += ${poll(1000)}.count();`,
+    `while (consumer.assignment().isEmpty()) ${poll(100)}; ${seek}`,
+    `int next() { return ${poll(100)}.count(); } while (n == 0) n += next();`,
+    `for (int i = 0; i < 100; i++) if ((n += ${poll(100)}.count()) > 0) break;`,
+    `while (!${poll(5000)}.isEmpty()) n++;`,
+  ].filter((body) => {
+    const text = `${FEED} producer.flush(); consumer.subscribe(List.of("fed")); int n = 0; ${body} System.out.print(n);`;
+    writeFileSync(file, text);
+    const withDelay = execFileSync(steplog, ["run", file], { encoding: "utf8", stdio: "pipe" });
+    const { output, notices } = runListing(checkLast(text).sources);
+    const hasNote = notices.some(({ en }) => en.includes("group.initial.rebalance.delay.ms"));
+    assert.equal(hasNote, output[0]?.text !== withDelay, body);
+    return hasNote;
+  });
+  assert.equal(noted.length, 4);
 });

@@ -15,7 +15,7 @@ import { FEED, LISTINGS } from "../listings.ts";
 process.setMaxListeners(0);
 
 function runOnJvm(address: string, ...blocks: string[]): string {
-  const [cwd, files] = [temporaryDirectory("listing"), jvmFiles(checkLast(...blocks).sources)];
+  const [cwd, files] = [temporaryDirectory("listing"), jvmFiles(checkLast(...blocks).sources, ["fed"])];
   for (const { name, text } of files) writeFileSync(join(cwd, name), text.replaceAll("localhost:9092", address));
   const [classPath, options] = [
     ["-cp", `${libraries}${delimiter}.`],

@@ -115,8 +115,13 @@ fn a_failed_command_is_offered_in_a_form_that_works() {
             "kafka-console-consumer BOOTSTRAP --topic orders --max-messages 0 --offset 0 --partition 0",
         ),
         (
-            "echo a | kafka-console-producer BOOTSTRAP --topic new --property key.seperator=: --property acks=1",
-            "echo a | kafka-console-producer BOOTSTRAP --topic new --property key.separator=: --command-property acks=1",
+            "echo a:b | kafka-console-producer BOOTSTRAP --topic new --property key.seperator=: --property parse.key=true",
+            "echo a:b | kafka-console-producer BOOTSTRAP --topic new --property key.separator=: --property parse.key=true",
+        ),
+        (
+            "kafka-topics --zookeeper zk:2181 --alter --topic new --partitions 5 --config retention.ms=60000",
+            "kafka-topics BOOTSTRAP --alter --topic new --partitions 5 && \
+             kafka-configs.sh BOOTSTRAP --alter --entity-name new --add-config retention.ms=60000 --entity-type topics",
         ),
         ("watch -n 1 kafka-topics BOOTSTRAP --list", "kafka-topics BOOTSTRAP --list"),
         ("# bin/kafka-topics.sh BOOTSTRAP --list", "bin/kafka-topics.sh BOOTSTRAP --list"),
@@ -127,6 +132,14 @@ fn a_failed_command_is_offered_in_a_form_that_works() {
         assert_eq!(playground.accept(), corrected);
         assert_eq!(playground.type_in(0, "echo $?"), ["0"], "{corrected}");
     }
+}
+
+#[test]
+fn a_correction_names_the_flag_that_it_leaves_out() {
+    let mut playground = Playground::open("playground");
+    playground.run("kafka-topics --zookeeper zk:2181 --describe --partitions 1");
+    let hints = playground.lines(0, Hint);
+    assert!(hints.iter().any(|hint| hint.contains("leaves out `--partitions`")), "{hints:?}");
 }
 
 #[test]

@@ -183,6 +183,23 @@ fn a_time_from_a_log_line_resets_to_the_next_record() {
     assert_eq!(stdout(&mut cluster, &format!("{reset}+01:00")), "t,0,0\n\n");
 }
 
+/// Kafka 4.3.0 exits with 0 for each.
+#[test]
+fn an_unknown_property_is_ignored_with_a_hint() {
+    let mut cluster = with_records("a");
+    let consumer = "kafka-console-consumer --topic t --from-beginning --max-messages 3";
+    for (line, hint) in [
+        ("echo b | kafka-console-producer --topic t --reader-property partition=0", "not a reader property"),
+        ("echo c | kafka-console-producer --topic t --command-property ack=0", "did you mean `acks`"),
+        (&format!("{consumer} --formatter-property parse.key=true"), "not a formatter property"),
+        (&format!("{consumer} --command-property acks=0"), "`acks` is ignored"),
+    ] {
+        let output = cluster.run(&format!("{line} {B}"));
+        assert!(output.stderr.contains(hint) && output.exit == Some(0), "{line}: {output:?}");
+        assert_eq!(output.stdout, if line.starts_with(consumer) { "a\nb\nc\n" } else { "" });
+    }
+}
+
 #[test]
 fn unsupported_options_are_reported_with_a_hint() {
     let mut cluster = Cluster::new(1);
@@ -193,8 +210,10 @@ fn unsupported_options_are_reported_with_a_hint() {
             "kafka-console-producer --topic t --line-reader Mine",
             "--line-reader is an option of Kafka's tool that steplog does not support.",
         ),
-        ("kafka-console-producer --topic t --reader-property acks=0", "acks is not a reader property."),
-        ("kafka-console-producer --topic t --command-property ack=0", "the nearest known one is `acks`"),
+        (
+            "kafka-console-consumer --topic t --property key.deserializer.encoding=GBK",
+            "a deserializer's own properties",
+        ),
         ("kafka-console-consumer --topic t --from-begining", "Did you mean --from-beginning?"),
         ("kafka-console-consumer --topic t --command-config c.properties", "Cannot read c.properties"),
         (

@@ -17,11 +17,7 @@ interface Editing {
   showRun(text: string, failure: Failure): unknown;
 }
 
-export function verdictView(
-  exercise: Exercise,
-  editing: Editing,
-  language: Language,
-): TemplateResult | typeof nothing {
+export function verdictView(exercise: Exercise, editing: Editing, language: Language): TemplateResult | typeof nothing {
   const text = exerciseMessages[language];
   const { progress, result, showsResult, view, replacedActions } = exercise;
   if (progress)

@@ -80,7 +80,9 @@ export class Exercise {
     const found = link.text === origin?.text ? run.session.linkedFaults(link.actions) : [];
     const faults = link.failure ?? (found.length > 0 && found);
     // The run of a check always has its program, even the starter.
-    const [text] = run.journal.flatMap(({ action }) => (action.kind === "program" && action.client === program ? action.text : []));
+    const [text] = run.journal.flatMap(({ action }) =>
+      action.kind === "program" && action.client === program ? action.text : [],
+    );
     if (!faults || text === undefined || link.truncated) return;
     this.#stated = { faults, journal: this.#journal };
     await this.#check(text, faults, async ({ failure }) => {

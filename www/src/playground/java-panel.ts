@@ -288,7 +288,10 @@ export class StepJavaPanel extends LitElement {
   async #toggleFiles(): Promise<void> {
     const [{ programs, name }, sources] = [this, this.files ? undefined : this.#compile()?.sources];
     this.files =
-      sources && (programs.reruns(name) ? await programs.jvmFiles(name, sources[0]?.text ?? "") : jvmFiles(sources, programs.topics));
+      sources &&
+      (programs.reruns(name)
+        ? await programs.jvmFiles(name, sources[0]?.text ?? "")
+        : jvmFiles(sources, programs.topics));
   }
 
   /** Without a text, it restores a backup. Only the reader's own text becomes one. */

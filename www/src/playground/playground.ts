@@ -252,7 +252,9 @@ export class StepPlayground extends Viewer<LiveRun> {
       this.#acted();
     }
     if (link && !isNew)
-      exercise?.checkLink(link, saved.origin).catch((error: unknown) => this.showError(messageOf(error, this.language)));
+      exercise
+        ?.checkLink(link, saved.origin)
+        .catch((error: unknown) => this.showError(messageOf(error, this.language)));
     if (isFirst) this.#emit("step-ready", this.#status(run));
     void repeatClicks([...removeStaticOpening(), ...this.#earlyClicks.splice(0)], this).then((isComplete) => {
       if (!isComplete) this.notice = playgroundMessages[this.language].clickNotRepeated;
