@@ -46,3 +46,17 @@ test("the Java blocks and the exercise of a released page work", async ({ page, 
   await expect(exercise.locator(".verdict")).toContainText("order-0 was never shipped.");
   expect(await page.evaluate("verdict")).toEqual({ experiment: "ship", passed: false });
 });
+
+test("a released page has its reader's saved edits, and its listing is a lab's client", async ({ page, host }) => {
+  host.files.set("/blog/crash.toml", fixture("0.4.0/javascript/book/labs/crash.toml").toString());
+  await page.addInitScript(`Object.assign(localStorage, ${fixture("0.4.0/page/block-edits.json").toString()})`);
+  await host.open(fixture("0.4.0/page/post.html").toString());
+
+  const blocks = page.locator("step-command");
+  await button(blocks.nth(2), "Restore my edit").click();
+  const handled = ["orders-0@0 v0", "orders-0@1 v1", "orders-0@2 v2"];
+  for (const [index, output] of [["news-0@0"], ["茶 & 50% a+b"], ["Created topic bills."], handled].entries()) {
+    await button(blocks.nth(index), "Run").click();
+    await expect(blocks.nth(index).locator(".stdout")).toHaveText(output);
+  }
+});

@@ -8,13 +8,13 @@ import { expect, test } from "./fixtures.ts";
 import { jsonFields } from "./json-fields.ts";
 import { bin, project, run, steplog, tsc } from "./project.ts";
 
-const RELEASES = ["0.2.0", "0.2.0-be55118", "0.3.0"];
+const RELEASES = ["0.2.0", "0.2.0-be55118", "0.3.0", "0.4.0"];
 
 interface Released {
   /** By command. */
   flags: Record<string, string[]>;
-  /** They run in order, in one directory. `files` exist afterwards. */
-  commands: { arguments: string; exit: number; fields: string[]; files?: string[] }[];
+  /** They run in order, in one directory. `files` exist afterwards. `json` is a part of what is printed. */
+  commands: { arguments: string; exit: number; fields: string[]; files?: string[]; json?: Record<string, unknown> }[];
   /** They run until Ctrl-C. `stdout` is a regular expression, and `input` has commands with their responses. */
   servers: { arguments: string; stdout: string; input?: [string, string][] }[];
 }
@@ -35,7 +35,9 @@ for (const release of RELEASES) {
   test(`a program for release ${release} compiles and runs`, async () => {
     const directory = copyOf(fixtures);
     expect(await tsc(directory)).toBe("");
-    for (const program of ["out/api.js", "paths.mjs"]) expect(await run(directory, "node", program)).toBe("done\n");
+    // Only a release with new paths has that file.
+    const paths = existsSync(join(fixtures, "paths.mjs")) ? ["paths.mjs"] : [];
+    for (const program of ["out/api.js", ...paths]) expect(await run(directory, "node", program)).toBe("done\n");
   });
 
   test(`the command lines of release ${release} keep their flags, exit codes, JSON fields and files`, async () => {
@@ -45,10 +47,11 @@ for (const release of RELEASES) {
       const { stdout } = await steplog(directory, command, "--help");
       expect(stdout.match(/--[\w-]+/g), command).toEqual(expect.arrayContaining(flags));
     }
-    for (const { arguments: line, exit, fields, files = [] } of released.commands) {
+    for (const { arguments: line, exit, fields, files = [], json } of released.commands) {
       const { status, stdout, stderr } = await steplog(directory, ...words(line));
       expect(status, `${line}\n${stderr}`).toBe(exit);
       if (fields.length > 0) expect(jsonFields(JSON.parse(stdout)), line).toEqual(expect.arrayContaining(fields));
+      if (json) expect(JSON.parse(stdout), line).toMatchObject(json);
       for (const file of files) expect(existsSync(join(directory, file)), `${line}: ${file}`).toBe(true);
     }
   });

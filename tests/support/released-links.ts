@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 export interface Released {
   about: string;
   link: string;
-  /** Of a failing run. */
+  /** Of a failing run: the first sentence of its verdict. */
   problem?: string;
   /** Of a lesson at its end, and of a playground at the link's position. */
   outcome: Record<string, unknown>;
@@ -18,7 +18,7 @@ interface SavedWork {
   finished?: number;
 }
 
-export const RELEASES = ["0.2.0", "0.2.0-be55118", "0.3.0"].map((release) => {
+export const RELEASES = ["0.2.0", "0.2.0-be55118", "0.3.0", "0.4.0"].map((release) => {
   const fixture = (name: string): string =>
     readFileSync(new URL(`../fixtures/release-${release}/page/${name}`, import.meta.url), "utf8");
   const lines = fixture("links.jsonl").trim().split("\n");
