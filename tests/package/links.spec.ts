@@ -39,7 +39,9 @@ test("the installed package has no dead link", () => {
 });
 
 test("the repository's Markdown has no dead link", async () => {
-  expect((await repository()).deadLinks(MARKDOWN)).toEqual([]);
+  // A released chapter's absolute paths begin at its own site.
+  const inReleasedChapter = /^tests\/fixtures\/release-\S+: \//;
+  expect((await repository()).deadLinks(MARKDOWN).filter((link) => !inReleasedChapter.test(link))).toEqual([]);
 });
 
 test("every page of the manual that a source file names exists", async () => {
