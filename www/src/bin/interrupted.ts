@@ -1,22 +1,56 @@
-// When a command that serves should end.
+// The signals that stop this process, each counted once however npm passes it on.
 
-const SIGNALS = ["SIGINT", "SIGTERM"];
+import { readFileSync } from "node:fs";
+
 const PARENT_POLL_MS = 200;
+/** How long npm may take to forward a signal. */
+const NPM_DELAY_MS = 1_000;
 
 /** Whether npx or an npm script runs this command in the foreground of a shell. */
 const isRunByNpm = /^["']?steplog\b[^&]*$/.test(process.env["npm_lifecycle_script"] ?? "");
 const parent = process.ppid;
 
+/** Bash, unlike dash, replaces itself with the command. A signal to the group then arrives directly and again from npm. */
+function isChildOfNpm(): boolean {
+  try {
+    return isRunByNpm && !readFileSync(`/proc/${parent}/comm`, "utf8").match(/^\w*sh\n/);
+  } catch {
+    // The sh of macOS is bash.
+    return process.platform !== "win32";
+  }
+}
+
+/** Replaces the default action of `signals`, which must include SIGTERM. Returns a function that restores it. */
+export function onStopSignals(signals: NodeJS.Signals[], listener: (signal: NodeJS.Signals) => void): () => void {
+  // npm forwards SIGTERM only to its shell, and dash then exits without forwarding it.
+  const poll = isRunByNpm
+    ? setInterval(() => process.ppid !== parent && receive("SIGTERM"), PARENT_POLL_MS).unref()
+    : undefined;
+  const getsCopies = isChildOfNpm();
+  let copy: { signal: NodeJS.Signals; untilMs: number } | undefined;
+  const receive = (signal: NodeJS.Signals): void => {
+    clearInterval(poll);
+    const isCopy = signal === copy?.signal && performance.now() < copy.untilMs;
+    copy = getsCopies && !isCopy ? { signal, untilMs: performance.now() + NPM_DELAY_MS } : undefined;
+    if (!isCopy) listener(signal);
+  };
+  for (const signal of signals) process.on(signal, receive);
+  return () => {
+    clearInterval(poll);
+    for (const signal of signals) process.off(signal, receive);
+  };
+}
+
 /** Resolves on the first Ctrl-C or SIGTERM. A second one ends the process at once. */
 export function interrupted(): Promise<void> {
   return new Promise((resolve) => {
-    // npm forwards SIGTERM only to its shell, and dash then exits without forwarding it.
-    const poll = isRunByNpm ? setInterval(() => process.ppid !== parent && stop(), PARENT_POLL_MS).unref() : undefined;
-    const stop = (): void => {
-      clearInterval(poll);
-      for (const signal of SIGNALS) process.off(signal, stop);
+    let count = 0;
+    const restore = onStopSignals(["SIGINT", "SIGTERM"], (signal) => {
+      const isSecond = ++count > 1;
+      // The default action also ends a process whose event loop is blocked.
+      if (isSecond || !isChildOfNpm()) restore();
+      if (isSecond) process.kill(process.pid, signal);
       resolve();
-    };
-    for (const signal of SIGNALS) process.on(signal, stop);
+    });
   });
 }

@@ -35,7 +35,7 @@ use std::process::ExitCode;
 use clap::error::{ContextKind, ErrorKind};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
-use super::{random_seed, runtime};
+use super::{os, random_seed, runtime};
 use crate::commands::output::{ExitStatus, Output};
 use crate::message::Language;
 use crate::pasted::note_on_arguments;
@@ -178,6 +178,10 @@ fn with_tool_aliases(mut args: Vec<OsString>) -> Vec<OsString> {
 
 /// Parses the command line and runs what it asks for.
 pub fn main() -> ExitCode {
+    // The npm command cannot forward SIGKILL. If it cannot be watched, the command still runs.
+    if let Some(Ok(false)) = os::launcher().map(os::exit_with_parent) {
+        return ExitCode::FAILURE;
+    }
     let args = with_tool_aliases(std::env::args_os().collect());
     if args.get(1).is_some_and(|name| name == "server-start") && args.iter().any(|word| word == "-daemon") {
         let advice = "-daemon is not supported. Use a service manager, or `nohup steplog server-start FILE &`.";

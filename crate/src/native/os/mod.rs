@@ -12,7 +12,7 @@ pub use platform::files::{
     sync_directory, sync_file_systems, try_lock, write_vectored_at,
 };
 pub use platform::processes::{
-    Signaller, exit_with_parent, ignore_console_interrupts, shell_command, spawn, terminate_lock_holder,
+    Signaller, exit_with_parent, ignore_console_interrupts, launcher, shell_command, spawn, terminate_lock_holder,
 };
 pub use platform::signals::{StopSignals, survive_file_size_limit};
 

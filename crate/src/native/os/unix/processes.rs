@@ -46,6 +46,12 @@ pub fn shell_command(line: &str) -> Command {
     command
 }
 
+/// The process id of the npm command, if that has handed its command line to this process.
+pub fn launcher() -> Option<u32> {
+    // Descendants inherit the variable.
+    std::env::var("STEPLOG_LAUNCHER_PID").ok()?.parse().ok().filter(|&id| id == std::os::unix::process::parent_id())
+}
+
 /// Makes this process exit when `parent` does. False if that has already exited, or is not the parent.
 pub fn exit_with_parent(parent: u32) -> io::Result<bool> {
     let Some(parent) = parent.try_into().ok().and_then(Pid::from_raw) else { return Ok(false) };

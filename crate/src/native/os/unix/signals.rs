@@ -4,8 +4,12 @@ use std::io::{self, IsTerminal};
 
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
+use super::processes::launcher;
 use crate::native::os::StopSignal;
 
+const SIGINT: StopSignal = StopSignal { name: "SIGINT", number: SignalKind::interrupt().as_raw_value() };
+const SIGTERM: StopSignal = StopSignal { name: "SIGTERM", number: SignalKind::terminate().as_raw_value() };
+const SIGHUP: StopSignal = StopSignal { name: "SIGHUP", number: SignalKind::hangup().as_raw_value() };
 /// POSIX leaves the number open, but it is the same on Linux and the BSDs.
 const SIGXFSZ: i32 = 25;
 
@@ -13,28 +17,52 @@ pub struct StopSignals {
     interrupt: Signal,
     terminate: Signal,
     hangup: Option<Signal>,
+    /// The npm command forwards SIGINT as SIGUSR1, and SIGTERM as SIGUSR2.
+    forwarded_interrupt: Option<Signal>,
+    forwarded_terminate: Option<Signal>,
+    /// A signal to the process group arrives both ways, in either order, so the higher count is the number sent.
+    direct_count: u64,
+    forwarded_count: u64,
 }
 
 impl StopSignals {
     /// Replaces the default action, which ends the process at once.
     pub fn install() -> io::Result<StopSignals> {
+        let forwarded = |kind| launcher().map(|_| signal(kind)).transpose();
         Ok(StopSignals {
+            forwarded_interrupt: forwarded(SignalKind::user_defined1())?,
+            forwarded_terminate: forwarded(SignalKind::user_defined2())?,
             interrupt: signal(SignalKind::interrupt())?,
             terminate: signal(SignalKind::terminate())?,
             hangup: (!is_under_nohup()).then(|| signal(SignalKind::hangup())).transpose()?,
+            direct_count: 0,
+            forwarded_count: 0,
         })
     }
 
     /// SIGHUP counts only as the first signal: a closing terminal may send it twice.
     pub async fn next(&mut self) -> StopSignal {
-        let (name, kind) = tokio::select! {
-            _ = self.interrupt.recv() => ("SIGINT", SignalKind::interrupt()),
-            _ = self.terminate.recv() => ("SIGTERM", SignalKind::terminate()),
-            Some(()) = async { self.hangup.as_mut()?.recv().await } => ("SIGHUP", SignalKind::hangup()),
+        let signal = loop {
+            let sent = self.direct_count.max(self.forwarded_count);
+            let (signal, count) = tokio::select! {
+                _ = self.interrupt.recv() => (SIGINT, &mut self.direct_count),
+                _ = self.terminate.recv() => (SIGTERM, &mut self.direct_count),
+                Some(()) = receive(&mut self.forwarded_interrupt) => (SIGINT, &mut self.forwarded_count),
+                Some(()) = receive(&mut self.forwarded_terminate) => (SIGTERM, &mut self.forwarded_count),
+                Some(()) = receive(&mut self.hangup) => break SIGHUP,
+            };
+            *count += 1;
+            if *count > sent {
+                break signal;
+            }
         };
         self.hangup = None;
-        StopSignal { name, number: kind.as_raw_value() }
+        signal
     }
+}
+
+async fn receive(signal: &mut Option<Signal>) -> Option<()> {
+    signal.as_mut()?.recv().await
 }
 
 /// Handles SIGXFSZ, so that a write past the file-size limit fails like one to a full disk.

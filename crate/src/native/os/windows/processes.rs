@@ -78,3 +78,8 @@ pub fn exit_with_parent(parent: u32) -> io::Result<bool> {
 pub fn terminate_lock_holder(_: &Path) -> io::Result<bool> {
     Err(io::Error::new(ErrorKind::Unsupported, "this needs Linux. Press Ctrl-C in the node's console."))
 }
+
+/// The npm command needs no watching here: Node puts its children in a job, which ends with it.
+pub fn launcher() -> Option<u32> {
+    None
+}
