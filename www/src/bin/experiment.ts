@@ -64,19 +64,24 @@ export function loadExperiment(
   listings: engine.ClientListing[] = [],
 ): Omit<Experiment, "session"> {
   loadEngine();
-  const names = readCatalog().experiments.map(({ name }) => name);
-  if (names.includes(given)) {
-    const compiled = readFileSync(join(packagedSite, "experiments", `${given}.bin`));
-    if (engine.hasJava(compiled)) loadJava();
-    return { compiled: bind(compiled, listings) };
-  }
-  if (!/[/\\.]/.test(given) && !existsSync(given)) {
-    const lacksExtension = existsSync(`${given}.toml`);
+  const isPath = !builtInNames().includes(given) && (/[/\\.]/.test(given) || existsSync(given));
+  return isPath ? compileFile(fileAt(given), language, listings) : { compiled: loadBuiltIn(given, listings) };
+}
+
+const builtInNames = (): string[] => readCatalog().experiments.map(({ name }) => name);
+
+/** Call `loadEngine` first. */
+export function loadBuiltIn(name: string, listings: engine.ClientListing[] = []): Uint8Array {
+  const names = builtInNames();
+  if (!names.includes(name)) {
+    const lacksExtension = existsSync(`${name}.toml`);
     throw new UsageError((say) =>
-      say.noSuchExperiment(given, lacksExtension ? say.didYouMean(`./${given}.toml`) : didYouMean(given, names, say)),
+      say.noSuchExperiment(name, lacksExtension ? say.didYouMean(`./${name}.toml`) : didYouMean(name, names, say)),
     );
   }
-  return compileFile(fileAt(given), language, listings);
+  const compiled = readFileSync(join(packagedSite, "experiments", `${name}.bin`));
+  if (engine.hasJava(compiled)) loadJava();
+  return bind(compiled, listings);
 }
 
 /** Throws all of the file's errors, and prints its warnings in `language`. Call `loadEngine` first. */
@@ -86,19 +91,20 @@ export function compileFile(
   listings: engine.ClientListing[] = [],
   toml = readExperiment(file),
 ): { compiled: Uint8Array; toml: string } {
+  const listed = listings.map(({ client }) => client);
+  const compiled = compileText(file, toml, listed);
+  for (const warning of engine.warnings(compiled))
+    console.error(`steplog: ${commandMessages[language].warning(warning[language])}`);
+  return { compiled: bind(compiled, listings), toml };
+}
+
+/** Throws all of its errors. The `listed` clients need no program. Call `loadEngine` first. */
+export function compileText(file: string, toml: string, listed: string[]): Uint8Array {
   if (mayHaveJava(toml)) loadJava();
   try {
-    const compiled = engine.compile(
-      experimentName(file),
-      file,
-      toml,
-      listings.map(({ client }) => client),
-    );
-    for (const warning of engine.warnings(compiled))
-      console.error(`steplog: ${commandMessages[language].warning(warning[language])}`);
-    return { compiled: bind(compiled, listings), toml };
+    return engine.compile(experimentName(file), file, toml, listed);
   } catch (error) {
-    const count = listings.length > 0 ? 0 : engine.diagnose(toml).filter(({ isWarning }) => !isWarning).length;
+    const count = listed.length > 0 ? 0 : engine.diagnose(toml).filter(({ isWarning }) => !isWarning).length;
     throw new UsageError((say, lang) => (count > 1 ? `${say.errorCount(count, file)}\n` : "") + messageOf(error, lang));
   }
 }

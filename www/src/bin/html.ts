@@ -1,18 +1,19 @@
 // `steplog html`: writes the site, one lab or a chapter as a single HTML file.
 
 import { existsSync, readFileSync } from "node:fs";
-import { extname } from "node:path";
+import { extname, join, sep } from "node:path";
+import { unescape } from "node:querystring";
 
 import { escapeAttribute } from "../escape-html.js";
 import { FILE_CHARACTERS_MAX } from "../lab/file-limit.js";
-import { readPackagedSite } from "../report/packaged-site.js";
+import { packagedSite, readPackagedSite } from "../report/packaged-site.js";
 import { embedPage, readText, singleFile } from "../report/single-file.js";
 import { isPlayground } from "../site/location.js";
 import { type Command, UsageError, oneOf } from "./command.js";
 import { isChapter } from "./experiment-file.js";
 import { type Experiment, openExperiment } from "./experiment.js";
 import { parse } from "./options.js";
-import { GENERATOR, writeOutput } from "./output.js";
+import { GENERATOR, printable, writeOutput } from "./output.js";
 
 export const html: Command = {
   notes:
@@ -43,11 +44,20 @@ export const html: Command = {
         : isChapter(name)
           ? (await import("./chapter/page.js")).chapterPage(name, given.lang === undefined ? undefined : lang)
           : labPage(openExperiment(name, values), lang, playground);
-    const file = await singleFile(readPackagedSite, await page);
+    const file = await singleFile(readOwnFile, await page);
     writeOutput(output, Buffer.from(await file.arrayBuffer()));
     return 0;
   },
 };
+
+/** `singleFile` reads each stylesheet that the page links to, and a chapter can link to any path. */
+function readOwnFile(path: string): Promise<Uint8Array> {
+  const file = join(packagedSite, unescape(path));
+  if (file.startsWith(packagedSite + sep) && existsSync(file)) return readPackagedSite(path);
+  throw new UsageError(
+    printable(`cannot embed ${path}. If the chapter links to it as a stylesheet, use <style> instead`),
+  );
+}
 
 /** embed.html with the lab in its markup. */
 function labPage({ session, toml }: Experiment, lang: "en" | "zh", playground: boolean): Promise<string> {

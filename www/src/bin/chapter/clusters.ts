@@ -14,7 +14,7 @@ import type { Language } from "../../messages/language.js";
 import { proseMessages } from "../../messages/prose.js";
 import { LiveRun } from "../../playground/live-run.js";
 import { goToStart } from "../../playground/start.js";
-import { compileFile, loadExperiment, loadJava } from "../experiment.js";
+import { compileFile, loadBuiltIn, loadJava } from "../experiment.js";
 import { type MarkdownFile, type MarkdownTag, lineOf, textContent } from "./markdown.js";
 import { chapterMessages } from "./messages.js";
 
@@ -67,13 +67,14 @@ export class Clusters implements Host {
     return run;
   }
 
-  /** Reports those of the chapter's labs that cannot open. One with a listing is tried when that runs. */
+  /** Reports those of the chapter's labs that cannot open. Of one with a listing, only the file is checked until that runs. */
   checkLabs(): void {
-    const { labs } = this.#file;
-    const isPlayed = (lab: MarkdownTag): boolean => this.#listingsOf(lab).length > 0;
-    for (const lab of labs.filter((lab) => !isPlayed(lab) && (!lab.src || this.#file.fileOf(lab))))
+    const { labs, project, listedClients } = this.#file;
+    for (const lab of labs)
       try {
-        this.#session(lab, []).free();
+        const path = project.find(lab.src);
+        if (this.#listingsOf(lab).length === 0 && (path || !lab.src)) this.#session(lab, []).free();
+        else if (path) project.readLab(path, listedClients);
       } catch (error) {
         this.#file.report(lab.line, messageOf(error, this.language));
       }
@@ -86,7 +87,7 @@ export class Clusters implements Host {
   /** The listing among `own` comes before the lab's others. */
   #session(lab: MarkdownTag | undefined, own: Block[]): engine.Session {
     const [attribute, text] = [(name: string): string => lab?.getAttribute(name) ?? "", labMessages[this.language]];
-    const compiled = lab ? this.#compile(lab, own) : loadExperiment(EMPTY_CLUSTER).compiled;
+    const compiled = lab ? this.#compile(lab, own) : loadBuiltIn(EMPTY_CLUSTER);
     return new engine.Session(compiled, parseSeed(attribute("seed"), text), parseKnobs(attribute("knobs"), text));
   }
 
@@ -94,14 +95,16 @@ export class Clusters implements Host {
     const { chapter, language } = this;
     const others = lab.experiment && !own[0]?.client ? [] : this.#listingsOf(lab);
     const listings = clientListings(engine, chapter, [...own, ...others]);
-    const path = this.#file.fileOf(lab);
-    if (path) return compileFile(path, language, listings).compiled;
+    const { project, listedClients } = this.#file;
+    const path = project.find(lab.src);
+    if (path) return compileFile(path, language, listings, project.readLab(path, listedClients)).compiled;
     if (lab.src) throw new Error(chapterMessages[language].notLocal(lab.src));
     const inline = lab.element.childNodes.find(({ nodeName }) => nodeName === "script" || nodeName === "pre");
     if (inline && !lab.experiment)
       return compileFile(`<step-lab id="${lab.id}">`, language, listings, dedent(textContent(inline))).compiled;
     if (!lab.experiment && lab.mode !== "playground") throw new Error(labMessages[language].errors.source);
-    return loadExperiment(lab.experiment || DEFAULT_PLAYGROUND, language, listings).compiled;
+    if (/[/\\.]/.test(lab.experiment)) throw new Error(chapterMessages[language].notName(lab.experiment));
+    return loadBuiltIn(lab.experiment || DEFAULT_PLAYGROUND, listings);
   }
 
   close(): void {

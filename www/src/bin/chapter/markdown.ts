@@ -1,8 +1,5 @@
 // Reads a Markdown file as the HTML that a site generator would make of it, with the line of each element.
 
-import { existsSync } from "node:fs";
-import { dirname, join, posix, relative, resolve } from "node:path";
-import { unescape } from "node:querystring";
 import { distance } from "fastest-levenshtein";
 import { Marked, type MarkedToken, type Token } from "marked";
 import { type DefaultTreeAdapterTypes as Html, parseFragment } from "parse5";
@@ -18,14 +15,13 @@ import { didYouMean } from "../command.js";
 import { readJava } from "../experiment-file.js";
 import { commandMessages } from "../messages.js";
 import { chapterMessages } from "./messages.js";
+import { Project } from "./project.js";
 
 const FRONT_MATTER = /^(---|\+\+\+)\n[\w-]+ ?[:=][^]*?\n\1\n/;
 const AROUND_CODE = ["data-step-setup", "data-step-output", "data-step-fails"];
 const ATTRIBUTES = [...AROUND_CODE, ALL_BLOCKS, NEW_CLUSTER, PREFETCH];
 const COMMAND_ATTRIBUTES = ["for", "as", "id", "class", "style", "lang", "title", "hidden"];
 const ELEMENTS = ["step-command", "step-lab", "step-link", "step-fact", "step-index"];
-/** Below a site's root. */
-const STATIC_FOLDERS = ["public", "static", ""];
 
 const isMistyped = (name: string, known: string[]): boolean =>
   !known.includes(name) && (/^(data-)?step-/.test(name) || known.some((other) => distance(name, other) <= 2));
@@ -75,6 +71,7 @@ const lineBreaks = (text: string): number => text.split("\n").length - 1;
 
 export class MarkdownFile {
   readonly path: string;
+  readonly project: Project;
   readonly root: Html.DocumentFragment;
   /** Every element, in order. */
   readonly tags: MarkdownTag[] = [];
@@ -87,6 +84,7 @@ export class MarkdownFile {
   constructor(path: string, language: Language, highlight: (code: string, language: string) => string = escape) {
     [this.path, this.#language] = [path, language];
     const text = readJava(path, language).replace(/\r\n?/g, "\n");
+    this.project = new Project(path);
     const markdown = new Marked();
     const tokens = markdown.lexer(text.replace(FRONT_MATTER, (found) => "\n".repeat(lineBreaks(found))));
     this.#number(tokens, 1, highlight);
@@ -98,18 +96,9 @@ export class MarkdownFile {
     return this.tags.filter(({ localName }) => localName === "step-lab");
   }
 
-  /** The file that an element's `src` names, beside the chapter or among its site's static files. Undefined for a URL. */
-  fileOf({ src }: MarkdownTag): string | undefined {
-    if (/^($|\/\/|\w+:)/.test(src)) return undefined;
-    const path = unescape(src.replace(/[?#].*/, ""));
-    const beside = join(dirname(this.path), path);
-    for (let root = resolve(dirname(this.path)); !existsSync(beside) && root !== dirname(root); root = dirname(root)) {
-      const found = STATIC_FOLDERS.map((folder) =>
-        join(root, folder, /^(\.\.)?\//.test(path) ? posix.join("/", path) : relative(root, beside)),
-      ).find(existsSync);
-      if (found) return found;
-    }
-    return beside;
+  /** The clients whose program is a listing, in any lab. */
+  get listedClients(): string[] {
+    return this.tags.flatMap((tag) => (tag.localName === "step-command" && tag.getAttribute("as")) || []);
   }
 
   report(line: number, mistake: string): void {

@@ -11,6 +11,14 @@ const en = {
   inParagraph: (tag: string) =>
     `<${tag}> ends with its paragraph: put it and </${tag}> on lines of their own, between blank lines`,
   notLocal: (src: string) => `src="${src}" is a URL: name a file of your site`,
+  notName: (path: string) => `experiment="${path}" is not a built-in experiment's name. Name a file with src`,
+  outsideProject: (path: string, root: string) =>
+    `${path} leads outside the project, ${root}. Copy the file into it, or run \`git init\` in a folder that has both`,
+  hiddenFile: (path: string) => `${path} is a hidden file, or a link to one. If it is meant for readers, rename it`,
+  notLab: (path: string) => `${path} is not a lab. If it is meant to be one, \`steplog run ${path}\` shows its errors`,
+  notImage: (path: string) => `${path} is not a PNG, JPEG, GIF, WebP or SVG image`,
+  embedded: (path: string) => `Embedded ${path}`,
+  notEmbedded: (src: string, why: string) => `src="${src}" is not embedded: ${why}`,
   unused: {
     setup: "no block that can run follows this set-up",
     output: "this output does not follow a block that runs, so nothing is compared with it",
@@ -48,6 +56,14 @@ const zh: typeof en = {
   unclosed: (tag) => `<${tag}> 没有闭合：请空一行，再单独写一行 </${tag}>`,
   inParagraph: (tag) => `<${tag}> 随所在段落一起结束了：请让它和 </${tag}> 各占一行，前后都留空行`,
   notLocal: (src) => `src="${src}" 是 URL：请改用站点内的文件`,
+  notName: (path) => `experiment="${path}" 不是内置实验的名称。文件请用 src 指定`,
+  outsideProject: (path, root) =>
+    `${path} 指向项目（${root}）之外。请把文件复制到项目内，或在同时包含两者的目录中运行 \`git init\``,
+  hiddenFile: (path) => `${path} 是隐藏文件，或指向隐藏文件的链接。如果要提供给读者，请重命名`,
+  notLab: (path) => `${path} 不是实验文件。如果它本应是实验文件，可用 \`steplog run ${path}\` 查看错误`,
+  notImage: (path) => `${path} 不是 PNG、JPEG、GIF、WebP 或 SVG 图片`,
+  embedded: (path) => `已嵌入 ${path}`,
+  notEmbedded: (src, why) => `没有嵌入 src="${src}"：${why}`,
   unused: {
     setup: "这段准备命令后面没有可以运行的代码块",
     output: "这个输出块前面不是会运行的代码块，因此无从比较",

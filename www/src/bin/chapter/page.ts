@@ -1,7 +1,7 @@
 // A Markdown chapter as a page that has its labs' files and its images inside it, for `steplog lab` and `steplog html`.
 
-import { existsSync, readFileSync, statSync } from "node:fs";
-import { extname, parse } from "node:path";
+import { existsSync, statSync } from "node:fs";
+import { parse } from "node:path";
 import { type DefaultTreeAdapterTypes as Html, serializeOuter } from "parse5";
 
 import { ALL_BLOCKS } from "../../chapter/attributes.js";
@@ -9,11 +9,13 @@ import { messageOf } from "../../error-message.js";
 import { escape } from "../../escape-html.js";
 import type { Language } from "../../messages/language.js";
 import { highlighted } from "../../site/highlight-code.js";
-import { experimentName, readExperiment } from "../experiment-file.js";
+import { UsageError } from "../command.js";
+import { experimentName } from "../experiment-file.js";
 import { commandMessages } from "../messages.js";
 import { GENERATOR, printable } from "../output.js";
-import { CONTENT_TYPES, type Routes } from "../site-server.js";
+import type { Routes } from "../site-server.js";
 import { MarkdownFile, textContent } from "./markdown.js";
+import { chapterMessages } from "./messages.js";
 import { PAGE_STYLES } from "./page.css.js";
 
 const VERSION_PATH = "chapter-version";
@@ -22,10 +24,10 @@ const WATCH_INTERVAL_MS = 500;
 const MARK_PLAYGROUNDS = `for (const type of ["step-ready", "step-change"])
   addEventListener(type, ({ target, detail }) => target.classList.toggle("playground", detail.mode === "playground"));`;
 
-/** Without a language, the text decides. `used` gets the files that it reads. */
+/** Without a language, the text decides. `used` gets the files that it names. */
 export function chapterPage(path: string, language: Language | undefined, used = new Set<string>()): string {
   const file = new MarkdownFile(path, language ?? "en", highlighted);
-  inlineFiles(file, used);
+  embedFiles(file, language ?? "en", used);
   for (const mistake of file.mistakes)
     console.error(`steplog: ${commandMessages[language ?? "en"].warning(printable(mistake))}`);
   const heading = file.tags.find(({ localName }) => localName === "h1");
@@ -50,24 +52,32 @@ ${GENERATOR}
 `;
 }
 
-function inlineFiles(file: MarkdownFile, used: Set<string>): void {
+/** Lists them on standard error. The page works without an image, so only a refused lab is an error. */
+function embedFiles(file: MarkdownFile, language: Language, used: Set<string>): void {
+  const { project, listedClients } = file;
+  const say = chapterMessages[language];
+  const embedded = new Set<string>();
   for (const tag of file.tags) {
-    const path = file.fileOf(tag);
+    const path = project.find(tag.src);
     if (!path) continue;
     used.add(path);
-    const type = CONTENT_TYPES[extname(path).toLowerCase()] ?? "";
-    if (tag.localName === "step-lab")
-      tag.setAttributes({
-        src: "",
-        id: tag.id || experimentName(path),
-        "data-file-name": tag.src,
-        "data-toml": readExperiment(path),
-      });
-    else if (tag.localName === "step-fact")
-      tag.setAttributes({ src: `data:,${encodeURIComponent(readExperiment(path))}` });
-    else if (type.startsWith("image/") && existsSync(path))
-      tag.setAttributes({ src: `data:${type};base64,${readFileSync(path, "base64")}` });
+    const namesLab = ["step-lab", "step-fact"].includes(tag.localName);
+    try {
+      const content = namesLab ? project.readLab(path, listedClients) : project.readImage(path);
+      tag.setAttributes(
+        tag.localName === "step-lab"
+          ? { src: "", id: tag.id || experimentName(path), "data-file-name": tag.src, "data-toml": content }
+          : { src: namesLab ? `data:,${encodeURIComponent(content)}` : content },
+      );
+      embedded.add(path);
+    } catch (cause) {
+      const why = messageOf(cause, language);
+      if (namesLab) throw new UsageError(printable(`${file.path}:${tag.line}: ${why}`), { cause });
+      // An image in Markdown's own syntax has no line.
+      file.mistakes.push(`${file.path}: ${say.notEmbedded(tag.src, why)}`);
+    }
   }
+  for (const path of embedded) console.error(printable(say.embedded(path)));
 }
 
 /** Each has at most one lesson, which a wide window shows beside its text. A heading ends it, unless a later block names that lab. */
@@ -99,16 +109,18 @@ function sections({ root, labs, tags }: MarkdownFile): string {
 /** Throws if the chapter cannot be read now. Later errors are shown in its place. */
 export function chapterRoutes(path: string, language: Language | undefined, isWatched: boolean): Routes {
   const used = new Set([path]);
-  const version = (): string => [...used].map((file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs).join();
+  const version = (): string => [...used].map((file) => existsSync(file) && statSync(file).mtimeMs).join();
   let [page, shown] = [chapterPage(path, language, used), version()];
   return (requested) => {
     if (requested === VERSION_PATH) return { status: 200, body: version() };
     if (requested !== "") return undefined;
+    const current = version();
     try {
-      if (shown !== version()) [shown, page] = [version(), chapterPage(path, language, used)];
+      if (shown !== current) page = chapterPage(path, language, used);
     } catch (error) {
       page = `<!doctype html><pre role="alert">${escape(messageOf(error, language))}</pre>`;
     }
+    shown = current;
     const reload = `fetch("${VERSION_PATH}").then(async (it) => (await it.text()) === "${shown}" || location.reload(), () => {})`;
     const script = isWatched ? `<script>setInterval(() => ${reload}, ${WATCH_INTERVAL_MS})</script>` : "";
     return { status: 200, body: page + script, type: "text/html; charset=utf-8" };

@@ -30,7 +30,7 @@ export async function withJavaFiles(
   const clusters = new Clusters(file, chapter, language);
   const isForExperiment = (block: Block): boolean => {
     const lab = block.client ? clusters.labOf(block) : undefined;
-    const source = lab && file.fileOf(lab);
+    const source = lab && file.project.find(lab.src);
     return source ? resolve(source) === resolve(fileAt(experiment)) : lab?.experiment === experiment;
   };
   const [blocks, compiler] = [asUsage(() => chapter.blocks.filter(isForExperiment)), await clusters.loadCompiler()];
