@@ -44,6 +44,22 @@ test("a resumption comes before its commits, although later fetches continue it"
   ]);
 });
 
+test("a group resumes where it repeats records, although the previous owner has fetched first", () => {
+  assert.deepEqual(tell(["fetched", 0, 4], "restart", ["fetched", 4], ["fetched", 1, 3]).slice(2), [
+    "Group g resumed t-0 at offset 1, and fetched offsets 1–3 again. It does not get offset 0 again.",
+  ]);
+  assert.deepEqual(tell(["fetched", 0, 4], "restart", ["fetched", 4, 4], ["fetched", 5, 4]).slice(2), [
+    "Group g fetched offsets 4–7 of t-0.",
+    "Group g resumed t-0 at offset 5, and fetched offsets 5–7 again. It does not get offsets 0–4 again.",
+  ]);
+});
+
+test("a resumption does not deny a repeat that follows a later step", () => {
+  const history = tell(["fetched", 0, 4], "restart", ["fetched", 4], "crash", "restart", ["fetched", 0, 4]);
+  assert.equal(history[2], "Group g resumed t-0 at offset 4.");
+  assert.equal(history[5], "Group g resumed t-0 at offset 0, and fetched offsets 0–3 again.");
+});
+
 test("a long value is told by the field in which it differs", () => {
   const subject = { group: undefined, partition: { topic: "t", partition: 0 }, offset: 0, count: 1, error: undefined };
   const sends = [1, 2].map((id): RecordEvent => ({

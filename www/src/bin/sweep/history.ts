@@ -13,8 +13,14 @@ const VALUE_CHARACTERS_MAX = 40;
 
 /** Something that happened to the command's processes or requests. */
 export interface Step extends HistoryEntry {
-  /** An instance starts, so the next fetch shows where it resumes. */
+  /** An instance starts, so a later fetch shows where it resumes. */
   isStart: boolean;
+}
+
+interface Resumption {
+  fetch: RecordEvent;
+  /** The earlier fetch that it repeats or follows. */
+  before: RecordEvent;
 }
 
 const nameOf = ({ partition }: RecordEvent): string => (partition ? `${partition.topic}-${partition.partition}` : "");
@@ -25,6 +31,8 @@ const isSend = ({ kind }: RecordEvent): boolean => kind === "sent" || kind === "
 const hasSubjectOf = (one: RecordEvent, other: RecordEvent): boolean =>
   nameOf(one) === nameOf(other) && (!one.group || !other.group || one.group === other.group);
 const isLike = (one: RecordEvent, other: RecordEvent): boolean => one.kind === other.kind && hasSubjectOf(one, other);
+const overlaps = (one: RecordEvent, other: RecordEvent): boolean =>
+  Math.max(one.offset, other.offset) < Math.min(endOf(one), endOf(other));
 
 /** The first step is the fault. */
 export function historyOf(all: RecordEvent[], steps: Step[]): HistoryEntry[] {
@@ -37,18 +45,39 @@ export function historyOf(all: RecordEvent[], steps: Step[]): HistoryEntry[] {
     const [from, to] = [step?.us ?? -Infinity, steps[index]?.us ?? Infinity];
     const period = events.filter(({ us }) => us > from && us <= to);
     const merged = merge(step?.isStart ? period : period.filter((event) => !isEmptyFetch(event)));
+    const resumptions = step?.isStart ? resumptionsIn(merged, fetches) : [];
     const shown = new Set([
       ...(step ? firstOfEachKind(merged, step.isStart ? 1 : WRITES_MAX) : []),
       ...(steps[index] ? lastOfEachKind(merged) : []),
     ]);
     if (step) history.push({ us: step.us, text: step.text });
-    for (const event of merged.filter((event) => shown.has(event))) {
-      const before = step?.isStart && fetches.findLast((fetch) => isLike(fetch, event));
-      history.push({ us: event.us, text: before ? resumption(event, before) : sentence(event, labelOf) });
+    for (const event of merged) {
+      const resumption = resumptions.find(({ fetch }) => isLike(fetch, event));
+      if (resumption?.fetch === event) history.push({ us: event.us, text: describeResumption(resumption, events) });
+      else if (shown.has(event) && !(resumption && isEmptyFetch(event)))
+        history.push({ us: event.us, text: sentence(event, labelOf) });
     }
     for (const event of merged) if (event.kind === "fetched" && event.count > 0) fetches.push(event);
   }
   return history;
+}
+
+/**
+ * For each group and partition, the first fetch that repeats records, or else the first of all. In a rebalance, the
+ * previous owner can continue to fetch before the new one starts.
+ */
+function resumptionsIn(period: RecordEvent[], earlier: RecordEvent[]): Resumption[] {
+  const fetches = period.filter(({ kind }) => kind === "fetched");
+  return firstOfEachKind(fetches, 1).flatMap((first) => {
+    let known = earlier.filter((fetch) => isLike(fetch, first));
+    const last = known.at(-1);
+    for (const fetch of fetches.filter((fetch) => isLike(fetch, first))) {
+      const before = known.findLast((other) => overlaps(other, fetch));
+      if (before) return { fetch, before };
+      known = merge([...known, fetch]);
+    }
+    return last ? { fetch: first, before: last } : [];
+  });
 }
 
 function labeller(events: RecordEvent[]): (value: string) => string {
@@ -108,12 +137,16 @@ const offsets = (from: number, end: number): string =>
   end - from > 1 ? `offsets ${from}–${end - 1}` : `offset ${from}`;
 const readerOf = ({ group }: RecordEvent): string => (group ? `Group ${group}` : "A consumer");
 
-function resumption(event: RecordEvent, before: RecordEvent): string {
-  const [from, to] = [Math.max(event.offset, before.offset), Math.min(endOf(event), endOf(before))];
+function describeResumption({ fetch, before }: Resumption, events: RecordEvent[]): string {
+  const from = Math.max(fetch.offset, before.offset);
+  const to = Math.min(endOf(fetch), endOf(before));
+  const firstRepeated = events
+    .filter((later) => later.us >= fetch.us && isLike(later, fetch) && overlaps(later, before))
+    .reduce((lowest, { offset }) => Math.min(lowest, offset), from);
   return [
-    `${readerOf(event)} resumed ${nameOf(event)} at offset ${event.offset}`,
+    `${readerOf(fetch)} resumed ${nameOf(fetch)} at offset ${fetch.offset}`,
     to > from ? `, and fetched ${offsets(from, to)} again.` : ".",
-    from > before.offset ? ` It does not get ${offsets(before.offset, from)} again.` : "",
+    firstRepeated > before.offset ? ` It does not get ${offsets(before.offset, firstRepeated)} again.` : "",
   ].join("");
 }
 
