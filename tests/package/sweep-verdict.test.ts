@@ -2,12 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import type { Kind } from "../../www/src/bin/sweep/fault.ts";
+import type { Action, Kind } from "../../www/src/bin/sweep/fault.ts";
 import { type Evidence, type Verdict, judge } from "../../www/src/bin/sweep/verdict.ts";
 import type { Finding } from "../../www/src/cluster/types.ts";
 
 /** What differs from a command that copies three records without a check, and exits with 0. */
 interface Row extends Partial<Omit<Evidence, "check" | "fault">> {
+  action?: Action;
+  api?: string;
   check?: number;
   exit?: number;
   harm?: Finding["kind"][];
@@ -26,6 +28,8 @@ const requests = (...apis: string[]) => new Map(apis.map((api) => [api, 1]));
 
 function evidence(kind: Kind | "none", row: Row): Evidence {
   const {
+    action,
+    api = "Produce",
     check,
     exit,
     harm = [],
@@ -40,7 +44,7 @@ function evidence(kind: Kind | "none", row: Row): Evidence {
   } = row;
   const consumers = lag.map((lag, index) => ({ group: `${kind}-${index}`, lag, consumed: consumed ?? 3 - lag }));
   return {
-    fault: kind === "none" ? undefined : { kind },
+    fault: kind === "none" ? undefined : { kind, api, action: action ?? (kind === "request" ? "cut-after" : kind) },
     isHit: kind !== "none",
     isService: false,
     isStrict: false,
@@ -55,11 +59,14 @@ function evidence(kind: Kind | "none", row: Row): Evidence {
     requests: requests("Produce", "JoinGroup", "Fetch"),
     traffic: { written, uncommitted, dropped, copies, fetched, consumers },
     activeGroups: 0,
+    isPolling: false,
     ...rest,
   };
 }
 
-const service = { isService: true, activeGroups: 1 };
+const service = { isService: true, activeGroups: 1, isPolling: true };
+const strict = { ...service, isStrict: true, check: 0 };
+const producing = { activeGroups: 0, isPolling: false };
 const producer = { requests: requests("Produce"), fetched: 0, lag: [] };
 const admin = { ...producer, requests: requests("CreateTopics"), written: 0 };
 const aborts = { uncommitted: 1, dropped: 1 };
@@ -80,6 +87,11 @@ const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run:
     ["harm without --strict", "none", { ...service, harm: ["never-commits"], lag: [1] }],
     ["a session that a delay ends", "slow", { harm: ["member-timed-out"] }],
     ["copies that the first run has too", "slow", { copies: 3 }, { copies: 3 }],
+    ["copies after a lost commit", "slow", { action: "outage", api: "OffsetCommit", written: 6, copies: 3 }],
+    ["a stopped consumer, with a check and without --strict", "reject", { ...service, check: 0, activeGroups: 0 }],
+    ["a running consumer's harm that a check accepts, with --strict", "crash", { ...strict, harm: ["duplicate"] }],
+    ["a service that stops consuming in the first run too", "crash", { ...strict, ...producing }, producing],
+    ["a member that waits for partitions", "rebalance", { ...strict, isPolling: false }],
     ["advice", "request", advice],
     ["advice with --strict", "none", { ...advice, isStrict: true }],
     ["a test that reads part of a topic", "none", { isStrict: true, lag: [2] }],
@@ -102,6 +114,10 @@ const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run:
     ["a failed check", "crash", { check: 1 }],
     ["a failed first run, despite its check", "none", { check: 0, exit: 1 }],
     ["a record that is written twice after a delay", "slow", { copies: 1 }],
+    ["a record that is written twice after a late response", "slow", { action: "late-response", copies: 1 }],
+    ["a consumer that has left its group, despite a check", "reject", { ...strict, activeGroups: 0 }],
+    ["a member that no longer fetches, despite a check", "reject", { ...strict, isPolling: false }],
+    ["a service that keeps exiting, despite a check", "reject", { ...strict, exit: 1, restarts: 3, activeGroups: 0 }],
     ["a lost record", "failover", { harm: ["lost"] }],
     ["an ignored rejection", "reject", { harm: ["rejected"] }],
     ["other harm than in the first run", "request", { harm: ["lost"] }, { harm: ["duplicate"] }],

@@ -5,6 +5,7 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
+import { KINDS, parseFault } from "../../www/src/bin/sweep/fault.ts";
 import { planFaults } from "../../www/src/bin/sweep/plan.ts";
 import { loadEngine } from "../../www/src/engine/node.ts";
 import { isWindows } from "../support/platform.mjs";
@@ -80,7 +81,7 @@ test("a correct consumer survives crashes, a refused commit and a second instanc
   expect(stderr).toContain("crash-after api=OffsetCommit\n  passed: 1 restart, 0 records written, 3 fetched");
   for (const fault of ["crash-after", "crash-before", "reject", "rebalance"])
     expect(stderr).toContain(`] ${fault} api=`);
-  expect(stdout).toMatch(/^`failover` applies to none of .*\n0 of 4 faults made the check fail\.\nLeft out 4/);
+  expect(stdout).toMatch(/^`failover` applies to none of .*\n0 of 4 faults made the check fail\.\nLeft out 7/);
   expect(status).toBe(0);
 });
 
@@ -123,9 +124,7 @@ test("a failover loses a record with acks=1, and none with acks=all", async () =
   expect(all).toMatchObject({ status: 0, stdout: expect.stringMatching(/^0 of 1 fault/) });
 });
 
-test("a rejected record fails a producer that ignores the error, and one that exits with it is not restarted", async () => {
-  const ignoring = await sweep("--faults reject --runs 1", PRODUCER, "ignores-errors");
-  expect(ignoring).toMatchObject({ status: 1, stdout: expect.stringMatching(/^reject api=Produce\n {2}rejected: /) });
+test("a producer that exits with a rejected record is not restarted", async () => {
   const exiting = await sweep("--faults reject --runs 1 --reports out", PRODUCER);
   expect(readFileSync(join(exiting.directory, "out/reject-produce.log"), "utf8")).toContain("KafkaJS");
   expect(exiting).toMatchObject({
@@ -180,6 +179,7 @@ test("a sweep finds the duplicates of kafkajs without idempotence", async () => 
 test("the same faults cause nothing with idempotence", async () => {
   const { status, stdout, directory } = await sweep("--runs 4", PRODUCER, "idempotent", "--help");
   expect(stdout).toMatch(/^0 of 4 faults caused a finding or a failure\.\nLeft out.*\nNo findings.*cannot see/);
+  expect(stdout).toMatch(/not tried: crash, shutdown, slow, reject, rebalance, failover\. --faults all .*\n$/);
   expect(status).toBe(0);
   expect(readdirSync(directory)).toEqual([]);
 });
@@ -187,7 +187,7 @@ test("the same faults cause nothing with idempotence", async () => {
 test("a finding that needs no fault is shown once, and fails only a strict sweep", async () => {
   const { status, stdout, directory } = await sweep("--runs 1 --junit junit.xml", PRODUCER, "idempotent", "fenced");
   expect(stdout).toMatch(/^Without a fault\n {2}producer-fenced: .*\n {2}Report.*\n {2}Output.*\n0 of 1 fault/);
-  expect(stdout).toMatch(/\nThe run without a fault has harm: producer-fenced. Pass --strict.*\n$/);
+  expect(stdout).toMatch(/\nThe run without a fault has harm: producer-fenced. Pass --strict/);
   expect(status).toBe(0);
   const strict = await sweep("--runs 1 --junit junit.xml --strict", PRODUCER, "idempotent", "fenced");
   expect(strict.status).toBe(1);
@@ -280,6 +280,23 @@ test("a shutdown is planned only for fetches that delivered records, and a delay
   loadEngine();
   const plan = planFaults(["shutdown", "slow"], new Map([["Fetch", 90]]), [], 1).map(({ text }) => text);
   expect(plan).toEqual(["shutdown api=Fetch", "shutdown api=Fetch ms=5", "shutdown api=Fetch ms=500"]);
+});
+
+test("the default number of runs has every variant of every kind", () => {
+  loadEngine();
+  const apis = ["Produce", "OffsetCommit", "EndTxn", "TxnOffsetCommit", "JoinGroup", "Fetch"];
+  const plan = planFaults(KINDS, new Map(apis.map((api) => [api, 9])), [], 9).map(({ text }) => text);
+  const variants = ["crash api=Fetch", "shutdown api=Fetch", "outage api=Produce", "late-response api=Produce"];
+  expect(plan.slice(0, 30)).toEqual(expect.arrayContaining(variants));
+  expect(() => parseFault("crash api=Produce")).toThrow("use crash-before or crash-after");
+});
+
+test("--faults all names the kinds that do not apply, and fails a producer that ignores a rejected record", async () => {
+  const { stdout } = await sweep("--faults reject,all --brokers 1 --runs 1", PRODUCER, "ignores-errors");
+  expect(stdout).toMatch(
+    /`failover` is not tried, because .*\n`rebalance` applies to none .*\nreject api=Produce\n {2}rejected: /,
+  );
+  expect(stdout).toMatch(/incomplete: it tried no request fault. Raise --runs.\n$/);
 });
 
 test("each kind of fault comes before a second of any, and one that --runs leaves out is incomplete", async () => {

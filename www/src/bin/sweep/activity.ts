@@ -1,4 +1,6 @@
-// Tells from the cluster's side when a service has finished its work.
+// Tells from the cluster's side when a service has finished its work, and whether it still consumes.
+
+import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Cluster } from "../../cluster/cluster.js";
 import { FETCHES, JOINS } from "./fault.js";
@@ -9,6 +11,7 @@ const UNFINISHED_FACTOR = 5;
 const WRITES = ["Produce", "ShareAcknowledge"];
 /** A framework may create topics or read metadata long before it sends any of these. */
 const WORK = [...WRITES, ...JOINS, ...FETCHES];
+const POLL_MS = 10;
 
 export class Activity {
   readonly #cluster: Cluster;
@@ -59,6 +62,21 @@ export class Activity {
       ) &&
       consumers.every(({ lag }) => lag === 0);
     return hasCaughtUp || idleMs >= UNFINISHED_FACTOR * ms;
+  }
+
+  /**
+   * Whether a consumer is waiting for records or for a rebalance, or soon asks for either. One whose thread has ended
+   * can remain in its group for minutes.
+   */
+  async isPolling(idleMs: number, signal: AbortSignal): Promise<boolean> {
+    if (this.#count(FETCHES) === 0) return false;
+    const apis = [...FETCHES, "JoinGroup", "SyncGroup"];
+    const sent = this.#count(apis);
+    const requests = await Promise.all(apis.map((api) => this.#cluster.requests({ api })));
+    if (requests.flat().some(({ outcome }) => outcome === "pending")) return true;
+    const deadline = performance.now() + UNFINISHED_FACTOR * idleMs;
+    while (this.#count(apis) === sent && performance.now() < deadline) await sleep(POLL_MS, undefined, { signal });
+    return this.#count(apis) > sent;
   }
 
   #count(apis: string[]): number {

@@ -36,8 +36,10 @@ export class Application {
   ignoredSigterm = false;
   /** The fault, and what followed it. */
   readonly steps: Step[] = [];
-  /** How many groups had members when it became idle. */
+  /** How many groups had members when the sweep ended it. */
   activeGroups = 0;
+  /** Whether it still asked for records then. Only a strict sweep of a service waits to see that. */
+  isPolling = false;
   readonly #sweep: Sweep;
   readonly #cluster: Cluster;
   readonly #env: Record<string, string>;
@@ -63,6 +65,7 @@ export class Application {
     try {
       await this.#start(0);
       failure = await this.#supervise(fault, mustRun);
+      if (this.#running.size > 0) this.activeGroups = this.#countActiveGroups();
     } finally {
       const isOrderly = failure === undefined && !this.#sweep.signal.aborted;
       await Promise.all(
@@ -76,7 +79,7 @@ export class Application {
   }
 
   async #supervise(fault: Intervention | undefined, mustRun: boolean): Promise<string | undefined> {
-    const { timeoutMs, idleMs, signal, isService, check } = this.#sweep;
+    const { timeoutMs, idleMs, signal, isService, isStrict, check } = this.#sweep;
     // Otherwise the exit code is the verdict, and a second attempt without the fault would hide it.
     const mayRestart = isService || check !== undefined;
     for (let tick = 0, exits = 0; this.#running.size > 0; tick++) {
@@ -96,13 +99,17 @@ export class Application {
         if (mayRestart && fault?.isHit && ++exits <= RESTARTS_MAX) await this.#restart(instance);
         else if (child.failure) return child.failure;
       }
-      if (this.#endsWhenIdle && tick % POLL_MS === 0 && this.#activity.isIdleFor(idleMs)) break;
-      if (performance.now() < this.#deadline) continue;
+      const isIdle = this.#endsWhenIdle && tick % POLL_MS === 0 && this.#activity.isIdleFor(idleMs);
+      if (!isIdle && performance.now() < this.#deadline) continue;
+      const isPolling = isService && isStrict && (await this.#activity.isPolling(idleMs, signal));
+      // It may have stopped polling in order to exit, and then needs its restart.
+      if ([...this.#running.keys()].some(({ hasExited }) => hasExited)) continue;
+      this.isPolling = isPolling;
+      if (isIdle) break;
       // A restarted producer may have nothing left to send.
       if (isService && this.#activity.isStarting) break;
       return `did not ${this.#endsWhenIdle ? "become idle" : "end"} within ${timeoutMs / 1000} s`;
     }
-    if (this.#running.size > 0) this.activeGroups = this.#countActiveGroups();
     return undefined;
   }
 

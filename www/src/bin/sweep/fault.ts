@@ -1,12 +1,13 @@
 // A sweep's faults, and their text form.
 
-import { UsageError } from "../command.js";
+import { UsageError, oneOf } from "../command.js";
 
 export const KINDS = ["request", "crash", "shutdown", "slow", "reject", "rebalance", "failover"] as const;
 export type Kind = (typeof KINDS)[number];
 
 export interface Fault {
   kind: Kind;
+  action: Action;
   api: string;
   /** For `--only`. It names no topic, group or client, because tests often choose random names. */
   text: string;
@@ -39,32 +40,49 @@ const AFTER_DELIVERY_MS = 50;
 /** The connection stays silent until the process is killed. */
 const SILENCE = "ms=60000";
 
-/** By the first word of the text. */
-const ACTIONS = new Map<string, [kind: Kind, trigger: (api: string, delayMs: number) => string]>([
-  ...["cut-before", "cut-after", "hold", "error"].map((word): [string, [Kind, () => string]] => [
-    word,
-    ["request", () => word],
-  ]),
-  ["crash-before", ["crash", () => `cut-before ${SILENCE}`]],
-  ["crash-after", ["crash", () => `cut-after ${SILENCE}`]],
-  ["shutdown", ["shutdown", () => `hold ms=${SHUTDOWN_HOLD_MS}`]],
-  ["slow", ["slow", (_, delayMs) => `hold ms=${delayMs}`]],
-  ["reject", ["reject", (api) => `error error=${REJECTIONS.get(api)}`]],
-  ["rebalance", ["rebalance", () => "hold ms=10"]],
-  ["failover", ["failover", () => `hold ms=${FAILOVER_HOLD_MS}`]],
-]);
+interface Definition {
+  kind: Kind;
+  /** The start of the request fault that selects its request. */
+  atRequest?: (api: string, delayMs: number) => string;
+  /** On a fetch, it happens some time after a response with records. */
+  followsDelivery?: true;
+}
+
+const ACTIONS = {
+  "cut-before": { kind: "request", atRequest: () => "cut-before" },
+  "cut-after": { kind: "request", atRequest: () => "cut-after" },
+  hold: { kind: "request", atRequest: () => "hold" },
+  error: { kind: "request", atRequest: () => "error" },
+  "crash-before": { kind: "crash", atRequest: () => `cut-before ${SILENCE}` },
+  "crash-after": { kind: "crash", atRequest: () => `cut-after ${SILENCE}` },
+  crash: { kind: "crash", followsDelivery: true },
+  shutdown: { kind: "shutdown", atRequest: () => `hold ms=${SHUTDOWN_HOLD_MS}`, followsDelivery: true },
+  slow: { kind: "slow", atRequest: (_, delayMs) => `hold ms=${delayMs}` },
+  "late-response": { kind: "slow", atRequest: (_, delayMs) => `cut-after ms=${delayMs}` },
+  outage: { kind: "slow", atRequest: (_, delayMs) => `cut-before ms=${delayMs}` },
+  reject: { kind: "reject", atRequest: (api) => `error error=${REJECTIONS.get(api)}` },
+  rebalance: { kind: "rebalance", atRequest: () => "hold ms=10" },
+  failover: { kind: "failover", atRequest: () => `hold ms=${FAILOVER_HOLD_MS}` },
+} satisfies Record<string, Definition>;
+
+/** The first word of a fault's text. */
+export type Action = keyof typeof ACTIONS;
 
 /** `keys` are further keys of a request fault. */
-export function createFault(action: string, api: string, keys: string[]): Fault {
-  const [kind, trigger] = ACTIONS.get(action) ?? [];
-  if (!kind || !trigger) throw new UsageError(`--only ${action}: expected one of ${[...ACTIONS.keys()].join(", ")}`);
+export function createFault(action: Action, api: string, keys: string[]): Fault {
+  const { kind, atRequest, followsDelivery }: Definition = ACTIONS[action];
   if (kind === "reject" && !REJECTIONS.has(api))
     throw new UsageError(`--only reject: expected api=${[...REJECTIONS.keys()].join(" or api=")}`);
   const rest = [`api=${api}`, ...keys].join(" ");
   const text = `${action} ${rest}`;
   if (kind === "slow" && /\sms=/.test(rest)) throw new UsageError(`--only ${text}: use --delay instead of ms`);
-  if (kind === "shutdown" && FETCHES.includes(api)) return { kind, api, text, trigger: parseDelivery(text, keys) };
-  return { kind, api, text, trigger: (delayMs) => `${trigger(api, delayMs)} ${rest}` };
+  const fault = { kind, action, api, text };
+  if (followsDelivery && FETCHES.includes(api)) return { ...fault, trigger: parseDelivery(text, keys) };
+  if (!atRequest)
+    throw new UsageError(
+      `--only ${text}: expected api=${FETCHES.join(" or api=")}. At another request, use crash-before or crash-after`,
+    );
+  return { ...fault, trigger: (delayMs) => `${atRequest(api, delayMs)} ${rest}` };
 }
 
 function parseDelivery(text: string, keys: string[]): Delivery {
@@ -83,5 +101,5 @@ export function parseFault(text: string): Fault {
     throw new UsageError(
       `--only ${text}: expected a fault that a sweep has printed, e.g. "crash-after api=OffsetCommit"`,
     );
-  return createFault(action, api, keys ? [keys] : []);
+  return createFault(oneOf("--only", action, Object.keys(ACTIONS) as Action[]), api, keys ? [keys] : []);
 }

@@ -40,8 +40,11 @@ async function soon(holds: () => boolean | Promise<boolean>): Promise<boolean> {
   return false;
 }
 
-function stepOf({ kind, api, text, trigger }: Fault, { delayMs }: Sweep): string {
+function stepOf({ kind, action, api, text, trigger }: Fault, { delayMs }: Sweep): string {
   const when = typeof trigger === "function" ? `during the ${api} request` : `${trigger.ms} ms after a fetch`;
+  const silence = `and closed its connection after ${delayMs / 1000} s of silence`;
+  if (action === "outage") return `The sweep dropped the ${api} request, ${silence}.`;
+  if (action === "late-response") return `The sweep withheld the response to the ${api} request, ${silence}.`;
   return {
     request: `The sweep injected ${text}.`,
     reject: `The sweep made the ${api} request fail.`,
@@ -81,10 +84,11 @@ export class Injection {
 
   async causeIfDue(application: Application, sweep: Sweep): Promise<void> {
     if (!this.#isArmed || this.#trigger.hits === 0) return;
-    const { kind } = this.#fault;
-    if (kind === "shutdown" && !application.isRunning) return;
+    const { kind, action } = this.#fault;
+    if ((action === "shutdown" || action === "crash") && !application.isRunning) return;
     [this.#isArmed, this.isHit] = [false, true];
     const step = stepOf(this.#fault, sweep);
+    if (action === "crash") return application.crash(step, () => this.#allDisconnect());
     if (kind === "crash") return application.crash(step, () => soon(() => this.#hasSenderDisconnected()));
     application.addStep(step, kind === "rebalance");
     if (kind === "shutdown") await application.shutDown(() => this.#allDisconnect());
@@ -108,7 +112,7 @@ export class Injection {
   async #allDisconnect(): Promise<boolean> {
     const { loop } = this.#cluster;
     // The held write must not arrive after those of the next process.
-    await loop.advance(SHUTDOWN_HOLD_MS);
+    if (this.#fault.kind === "shutdown") await loop.advance(SHUTDOWN_HOLD_MS);
     return soon(() => loop.engine.socketCount() <= this.#otherSockets);
   }
 

@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from "node:util";
 
 import type { Finding } from "../../../pkg/steplog.js";
 import type { RunNote } from "../../report/summary.js";
-import type { Fault, Kind } from "./fault.js";
+import type { Action, Fault } from "./fault.js";
 import { historyOf } from "./history.js";
 import { type Run, tailOf } from "./run.js";
 import { isExpected } from "./verdict.js";
@@ -12,13 +12,17 @@ import { isExpected } from "./verdict.js";
 export const SELECTION = "The history has only the events next to the fault and to each restart.";
 const CLOCK = "Before the restart, the sweep moved the clock ahead until the groups had no members.";
 const HOLD = "Faults lists the request as a hold.";
+const CUT = "Faults lists the request as a cut.";
+const SIGNAL = "Faults does not list the signal.";
 /** What would otherwise be surprising in the recording. */
-const METHODS: Record<Kind, string> = {
-  request: "",
-  reject: "",
-  crash: `Faults lists the request as a cut. ${CLOCK}`,
-  shutdown: `Faults does not list the signal. ${CLOCK}`,
+const METHODS: Partial<Record<Action, string>> = {
+  "crash-before": `${CUT} ${CLOCK}`,
+  "crash-after": `${CUT} ${CLOCK}`,
+  crash: `${SIGNAL} ${CLOCK}`,
+  shutdown: `${SIGNAL} ${CLOCK}`,
   slow: HOLD,
+  "late-response": CUT,
+  outage: CUT,
   rebalance: `${HOLD} The first instance was paused until the second had joined.`,
   failover: `${HOLD} The sweep moved the clock ahead to the election.`,
 };
@@ -34,7 +38,7 @@ export function noteOf(run: Run, title: string, sentences: string[]): RunNote {
       steps[0] && {
         us: steps[0].us,
         lesson: lessonOf(fault, run),
-        method: `${SELECTION} ${METHODS[fault.kind]}`.trim(),
+        method: `${SELECTION} ${METHODS[fault.action] ?? ""}`.trim(),
       },
     history: historyOf(events, steps),
     findings: run.recordedFindings.filter((finding) => !isCausedBySweep(finding, run)),
@@ -52,11 +56,12 @@ function isCausedBySweep({ kind, severity, cause, us }: Finding, run: Run): bool
   return kind === "repeated-rebalances" || (kind === "fetched-again" && Boolean(cause));
 }
 
-function lessonOf({ kind, api, text }: Fault, { traffic: { written, fetched }, restarts }: Run): string {
+function lessonOf({ kind, action, api }: Fault, { traffic: { written, fetched }, restarts }: Run): string {
   if (kind === "failover") return "acks-and-failover";
   if (kind === "rebalance") return "rebalance-protocols";
   if (api.includes("Txn")) return "transaction-commit";
   if (api === "Produce" || fetched === 0) {
+    if (action === "outage") return "delivery-timeout";
     if (kind === "slow") return "timed-out-yet-there";
     if (kind === "reject") return "async-and-sync-sends";
     if (restarts === 0) return "idempotent-producer";
@@ -64,5 +69,5 @@ function lessonOf({ kind, api, text }: Fault, { traffic: { written, fetched }, r
   }
   if (written > 0) return "exactly-once";
   if (kind === "shutdown") return "auto-commit";
-  return text.startsWith("crash-after") && api === "OffsetCommit" ? "at-most-once" : "at-least-once";
+  return action === "crash-after" && api === "OffsetCommit" ? "at-most-once" : "at-least-once";
 }

@@ -1,7 +1,7 @@
 // Lists the faults for the requests of a run, in an order whose every prefix is a useful sample.
 
 import { faultApis, spreadPoints } from "../../../pkg/steplog.js";
-import { FETCHES, type Fault, JOINS, type Kind, REJECTIONS, createFault } from "./fault.js";
+import { type Action, FETCHES, type Fault, JOINS, type Kind, REJECTIONS, createFault } from "./fault.js";
 
 /** Each kind of fault on a write gets this many runs for one on another API. */
 const WRITE_WEIGHT = 3;
@@ -29,6 +29,20 @@ const ERRORS: [error: string, apis: string[]][] = [
 /** These change nothing in a broker, so `cut-before` would repeat `cut-after`. */
 const READS = /^(ApiVersions|Metadata|FindCoordinator|OffsetForLeaderEpoch|OffsetFetch|Get|List)|Describe/;
 
+/** The first word of a fault, and its own keys. */
+type Variant = [action: Action, ...keys: string[]];
+
+const CRASHES_AT_REQUEST: Variant[] = [["crash-after"], ["crash-before"]];
+
+/** One variant at each of `count` requests or responses. */
+interface Series {
+  api: string;
+  count: number;
+  variant: Variant;
+  /** The order within a round. */
+  rank: number;
+}
+
 /** APIs whose retry can write twice or lose progress, the most likely first. Needs the engine, as the plan does. */
 export const writes = (): string[] => faultApis("lost-response");
 
@@ -40,23 +54,40 @@ export function planFaults(
   deliveries = 0,
 ): Fault[] {
   const planned = kinds.flatMap((kind) =>
-    apisOf(kind, requests)
-      .filter((api) => apis.length === 0 || apis.includes(api))
-      .flatMap((api) => {
+    [...atDeliveries(kind, requests, deliveries), ...atRequests(kind, requests)]
+      .filter(({ api }) => apis.length === 0 || apis.includes(api))
+      .flatMap(({ api, count, variant: [action, ...keys], rank }) => {
         const weight = kind !== "request" || writes().includes(api) ? WRITE_WEIGHT : 1;
-        const count = kind === "shutdown" && FETCHES.includes(api) ? deliveries : (requests.get(api) ?? 0);
-        return actionsOn(kind, api).flatMap(([action, ...keys], variant) =>
-          [...spreadPoints(count)].map((skip, index) => ({
-            fault: createFault(action, api, skip === 0 ? keys : [...keys, `skip=${skip}`]),
-            round: (index + 1) / weight,
-            variant,
-          })),
-        );
+        return [...spreadPoints(count)].map((skip, index) => ({
+          fault: createFault(action, api, skip === 0 ? keys : [...keys, `skip=${skip}`]),
+          round: (index + 1) / weight,
+          rank,
+        }));
       }),
   );
-  const all = planned.sort((a, b) => a.round - b.round || a.variant - b.variant).map(({ fault }) => fault);
+  const all = planned.sort((a, b) => a.round - b.round || a.rank - b.rank).map(({ fault }) => fault);
   const firstOfEachKind = kinds.flatMap((kind) => all.find((fault) => fault.kind === kind) ?? []);
-  return [...new Set([...firstOfEachKind, ...all])];
+  // The first round of several kinds can exceed the default of --runs.
+  const actions = kinds.length > 1 ? [...new Set(all.map(({ action }) => action))] : [];
+  const firstOfEachAction = actions.flatMap((action) => all.find((fault) => fault.action === action) ?? []);
+  return [...new Set([...firstOfEachKind, ...firstOfEachAction, ...all])];
+}
+
+function atDeliveries(kind: Kind, requests: Map<string, number>, count: number): Series[] {
+  if (kind !== "crash" && kind !== "shutdown") return [];
+  // No frame shows how long the application takes for its records.
+  const variants: Variant[] = [[kind], [kind, "ms=5"], [kind, "ms=500"]];
+  // Crashes at requests come first, because they do not depend on timing.
+  const firstRank = kind === "crash" ? CRASHES_AT_REQUEST.length : 0;
+  return FETCHES.filter((api) => requests.has(api)).flatMap((api) =>
+    variants.map((variant, index) => ({ api, count, variant, rank: firstRank + index })),
+  );
+}
+
+function atRequests(kind: Kind, requests: Map<string, number>): Series[] {
+  return apisOf(kind, requests).flatMap((api) =>
+    variantsOn(kind, api).map((variant, rank) => ({ api, count: requests.get(api) ?? 0, variant, rank })),
+  );
 }
 
 function apisOf(kind: Kind, requests: Map<string, number>): string[] {
@@ -64,21 +95,18 @@ function apisOf(kind: Kind, requests: Map<string, number>): string[] {
   if (kind === "reject") return [...REJECTIONS.keys()];
   if (kind === "rebalance" && !JOINS.some((api) => requests.has(api))) return [];
   const sent = faultApis(kind).filter((api) => requests.has(api));
-  if (kind === "shutdown") return [...FETCHES.filter((api) => requests.has(api)), ...sent];
   // A consumer that never commits has no other steps.
-  return sent.length > 0 || kind === "failover" || kind === "slow" ? sent : FETCHES;
+  return sent.length === 0 && (kind === "crash" || kind === "rebalance") ? FETCHES : sent;
 }
 
-/** Each is the first word of a fault, and its own keys. */
-function actionsOn(kind: Kind, api: string): [action: string, ...keys: string[]][] {
-  if (kind === "crash") return [["crash-after"], ["crash-before"]];
-  // No frame shows how long the application takes for its records.
-  if (kind === "shutdown" && FETCHES.includes(api)) return [[kind], [kind, "ms=5"], [kind, "ms=500"]];
+function variantsOn(kind: Kind, api: string): Variant[] {
+  if (kind === "crash") return CRASHES_AT_REQUEST;
+  if (kind === "slow") return [["slow"], ["late-response"], ["outage"]];
   if (kind !== "request") return [[kind]];
   const errors = ERRORS.filter(([, apis]) => apis.includes(api));
   return [
     ["cut-after"],
-    ...errors.map(([error]): [string, string] => ["error", `error=${error}`]),
-    ...(READS.test(api) ? [] : [["cut-before"] as [string]]),
+    ...errors.map(([error]): Variant => ["error", `error=${error}`]),
+    ...(READS.test(api) ? [] : [["cut-before"] satisfies Variant]),
   ];
 }

@@ -104,6 +104,7 @@ async function execute(
     hasSurvivor,
     ignoredSigterm,
     activeGroups,
+    isPolling: application.isPolling,
     isService,
     isStrict,
     hadError,

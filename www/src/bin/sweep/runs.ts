@@ -3,14 +3,13 @@
 import { noFindings } from "../../messages/findings.js";
 import { counted } from "../../messages/plural.js";
 import { UsageError, didYouMean } from "../command.js";
-import type { Fault, Kind } from "./fault.js";
+import { type Fault, KINDS, type Kind } from "./fault.js";
 import { planFaults, writes } from "./plan.js";
 import { type RunResult, describe, headingOf, resultOf, statusOf } from "./result.js";
 import { type Run, tailOf, withRun } from "./run.js";
 import type { Sweep } from "./settings.js";
 import { type Verdict, judge } from "./verdict.js";
 
-const OTHER_KINDS = "Only requests failed. To kill the command too, pass --faults request,crash.";
 /** The requests at which each kind of fault happens. */
 const APPLIES_TO: Record<Kind, string> = {
   request: "a request",
@@ -71,7 +70,7 @@ export async function runSweep(sweep: Sweep, print: Print): Promise<Summary> {
   const incomplete = gapIn(tried, first?.verdict, sweep) ?? untriedKind(all, faults) ?? null;
   const passed = !incomplete && runs.every(({ passed }) => passed);
   const summary = { passed, incomplete, leftOut: all.length - faults.length, runs };
-  printSummary(sweep, summary, first?.verdict, print);
+  printSummary(sweep, summary, first?.verdict, tried, print);
   return summary;
 }
 
@@ -87,27 +86,33 @@ function runOnce(sweep: Sweep, fault: Fault | undefined, baseline: Run | undefin
 
 function printSummary(
   sweep: Sweep,
-  { passed, incomplete, leftOut, runs }: Summary,
+  { passed, incomplete, leftOut }: Summary,
   first: Verdict | undefined,
+  tried: Tried[],
   print: Print,
 ): void {
   const { findings = [], harm = [] } = first ?? {};
-  const tried = runs.filter(({ fault }) => fault !== null);
-  const failed = tried.filter((run) => run.hit && !run.passed && !run.incomplete).length;
-  const effect = sweep.check === undefined ? "caused a finding or a failure" : "made the check fail";
+  const failed = tried.filter(({ result, verdict }) => result.hit && verdict.status === "failed").length;
+  const stopped = tried.filter(({ verdict }) => verdict.hasStoppedConsumer).length;
+  const orStopped = sweep.isStrict && stopped > 0 ? " or stopped a consumer" : "";
+  const effect = sweep.check === undefined ? "caused a finding or a failure" : `made the check fail${orStopped}`;
   if (tried.length > 0) print(`${failed} of ${counted(tried.length, "fault")} ${effect}.`);
-  const unreached = tried.filter(({ hit }) => !hit).length;
+  const unreached = tried.filter(({ result }) => !result.hit).length;
   if (unreached > 0 && !sweep.only)
     print(`${counted(unreached, "fault")} matched no request, because the runs differ.`);
   if (leftOut > 0) print(`Left out ${counted(leftOut, "fault")}. --runs ${sweep.runsMax + leftOut} tries all.`);
   if (incomplete) print(`The sweep is incomplete: ${incomplete}`);
   if (passed && sweep.check === undefined && findings.length + harm.length === 0)
     print(`${noFindings.en}\n${OWN_CHECK}`);
-  if (passed && sweep.check !== undefined && !sweep.only && sweep.kinds.join() === "request") print(OTHER_KINDS);
+  if (passed && stopped > 0)
+    print(`${counted(stopped, "fault")} stopped a consumer of the service. Pass --strict to fail the sweep on that.`);
   if (harm.length > 0) {
     const consequence = sweep.isStrict ? "That fails the sweep." : "Pass --strict to fail the sweep on that.";
     print(`The run without a fault has harm: ${harm.join(", ")}. ${consequence}`);
   }
+  const others = KINDS.filter((kind) => !sweep.kinds.includes(kind));
+  if (others.length > 0 && !sweep.only)
+    print(`Kinds of fault that were not tried: ${others.join(", ")}. --faults all tries every kind that applies.`);
 }
 
 /** Throws unless the run without a fault can be swept. */
@@ -133,13 +138,16 @@ function checkFirst({ apis, isService }: Sweep, { command, check, requests }: Ru
     throw new UsageError(`--api ${absent}: the command sent only ${sent.sort().join(", ")}${didYouMean(absent, sent)}`);
 }
 
-function plan({ kinds, apis, runsMax }: Sweep, { requests, deliveries }: Run, print: Print): Fault[] {
-  const all = planFaults(kinds, requests, apis, deliveries);
+function plan({ kinds, unavailable, apis, runsMax }: Sweep, { requests, deliveries }: Run, print: Print): Fault[] {
+  const available = kinds.filter((kind) => !unavailable.has(kind));
+  const all = planFaults(available, requests, apis, deliveries);
   const count = [...new Set(all.map(({ api }) => api))].reduce((sum, api) => sum + (requests.get(api) ?? 0), 0);
   console.error(
     `Trying ${Math.min(all.length, runsMax)} of ${counted(all.length, "fault")} on ${counted(count, "request")}`,
   );
-  for (const kind of kinds.filter((kind) => all.every((fault) => fault.kind !== kind)))
+  for (const [kind, reason] of unavailable)
+    if (kinds.includes(kind)) print(`\`${kind}\` is not tried, because ${reason}.`);
+  for (const kind of available.filter((kind) => all.every((fault) => fault.kind !== kind)))
     print(`\`${kind}\` applies to none of the command's requests, and is not tried. It needs ${APPLIES_TO[kind]}.`);
   return all;
 }

@@ -10,15 +10,17 @@ export interface Sweep {
   check: string | undefined;
   /** The command never exits by itself. */
   isService: boolean;
-  /** Harm fails the first run too. */
+  /** Harm fails the first run too, and a stopped consumer fails a run despite its check. */
   isStrict: boolean;
   idleMs: number;
   timeoutMs: number;
-  /** Of a slow response. */
+  /** How long a `slow` fault lasts. */
   delayMs: number;
   cluster: ClusterOptions;
   addresses: ListenOptions;
   kinds: Kind[];
+  /** The kinds that this system or cluster cannot have, each with the reason. */
+  unavailable: Map<Kind, string>;
   /** Empty for all. */
   apis: string[];
   runsMax: number;

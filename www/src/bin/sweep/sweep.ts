@@ -9,14 +9,14 @@ import { clusterOptions, listenOptions } from "../cluster-options.js";
 import { type Command, UsageError, integer, oneOf } from "../command.js";
 import { interrupted } from "../interrupted.js";
 import { parse } from "../options.js";
-import { type Fault, KINDS, parseFault } from "./fault.js";
+import { type Fault, KINDS, type Kind, parseFault } from "./fault.js";
 import { discardJunit, saveJunit } from "./junit.js";
 import { runSweep } from "./runs.js";
 import type { Sweep } from "./settings.js";
 
 const FAILOVER_BROKERS = "3";
 /** The options that choose the runs or the output, and so are not needed to repeat a run. */
-const NOT_REPEATED = ["faults", "runs", "api", "only", "strict", "json", "junit"];
+const NOT_REPEATED = ["faults", "runs", "api", "only", "json", "junit"];
 const NAME_CHARACTERS_MAX = 60;
 const RUNS_MAX = 1_000_000;
 const TIMEOUT_SECONDS_MAX = 86_400;
@@ -79,13 +79,12 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
     if (line?.trim() === "") throw new UsageError(`--${option} is empty: expected a command`);
   const only = values.only === undefined ? undefined : parseFault(values.only);
   const names = values.faults.flatMap((list) => list.split(","));
-  const kinds = only ? [only.kind] : [...new Set(names.map((name) => oneOf("--faults", name.trim(), KINDS)))];
-  if (kinds.includes("shutdown") && process.platform === "win32")
-    throw new UsageError("a shutdown needs SIGTERM, which Windows does not have. Use WSL, or --faults crash");
+  const named = only ? [only.kind] : names.map((name) => oneOf("--faults", name.trim(), [...KINDS, "all"]));
+  const kinds = [...new Set(named.flatMap((name) => (name === "all" ? KINDS : name)))];
   if (kinds.includes("failover")) given.brokers ??= FAILOVER_BROKERS;
   const [cluster, command] = [clusterOptions(given), args.slice(end + 1)];
-  if (kinds.includes("failover") && cluster.brokers < 2)
-    throw new UsageError("a failover needs a follower: pass --brokers 2 or more");
+  const unavailable = unavailableKinds(cluster.brokers);
+  for (const [kind, reason] of unavailable) if (named.includes(kind)) throw new UsageError(reason);
   const repeated = Object.entries(given).flatMap(([name, value]) =>
     NOT_REPEATED.includes(name)
       ? []
@@ -103,6 +102,7 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
     cluster,
     addresses: listenOptions(values, cluster.brokers),
     kinds,
+    unavailable,
     apis: api,
     runsMax: integer("--runs", runs, 1, RUNS_MAX),
     only,
@@ -112,6 +112,14 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
     json: values.json ?? false,
     junit: values.junit,
   };
+}
+
+function unavailableKinds(brokers: number): Map<Kind, string> {
+  const reasons = new Map<Kind, string>();
+  if (process.platform === "win32")
+    reasons.set("shutdown", "a shutdown needs SIGTERM, which Windows does not have. Use WSL, or --faults crash");
+  if (brokers < 2) reasons.set("failover", "a failover needs a follower: pass --brokers 2 or more");
+  return reasons;
 }
 
 /** For this system's shell. */

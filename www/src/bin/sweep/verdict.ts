@@ -4,7 +4,7 @@ import type { Traffic } from "../../../pkg/steplog.js";
 import type { Examination } from "../../cluster/recording.js";
 import type { Finding } from "../../cluster/types.js";
 import { counted } from "../../messages/plural.js";
-import { FETCHES, JOINS, type Kind } from "./fault.js";
+import { FETCHES, type Fault, JOINS, type Kind } from "./fault.js";
 
 /** What a fault causes in a correct application too. The clock's jumps make sessions and transactions look long. */
 const EXPECTED: Record<Kind, Finding["kind"][]> = {
@@ -23,7 +23,7 @@ const NO_SHUTDOWN =
 /** Its findings, requests and traffic end before the check. */
 export interface Evidence extends Examination {
   /** Undefined in the first run. */
-  fault: { kind: Kind } | undefined;
+  fault: Pick<Fault, "kind" | "action" | "api"> | undefined;
   isHit: boolean;
   isService: boolean;
   isStrict: boolean;
@@ -40,8 +40,10 @@ export interface Evidence extends Examination {
   /** How many of each API the command has sent. */
   requests: Map<string, number>;
   traffic: Traffic;
-  /** How many groups had members when the command became idle. 0 if it exited by itself. */
+  /** How many groups had members when the sweep ended the command. 0 if it exited by itself. */
   activeGroups: number;
+  /** Whether it still asked for records then. Known only in a strict sweep of a service. */
+  isPolling: boolean;
 }
 
 export interface Verdict {
@@ -54,6 +56,8 @@ export interface Verdict {
   harm: string[];
   /** Which evidence is missing, in sentences. */
   gaps: string[];
+  /** Whether the fault has left a service without one of its consumers. */
+  hasStoppedConsumer: boolean;
 }
 
 /** `baseline` is the run without a fault. That run itself has none, nor has the run of `--only`. */
@@ -61,13 +65,14 @@ export function judge(run: Evidence, baseline?: Evidence): Verdict {
   const { fault, command, check } = run;
   if (run.hasSurvivor) {
     const gap = `A process survived its ${fault?.kind}, and may still be running. The command must not leave its work to a daemon or a container.`;
-    return { status: "incomplete", failures: [], findings: [], harm: [], gaps: [gap] };
+    return { status: "incomplete", failures: [], findings: [], harm: [], gaps: [gap], hasStoppedConsumer: false };
   }
   const findings = fault ? addedHarm(run, fault.kind, baseline?.findings ?? []) : run.findings;
   // Past a limit, the traffic may be out of date too.
   const unfinished = command.failure || run.incomplete ? undefined : unfinishedWork(run, baseline, findings);
   const harm = new Set<string>(findings.flatMap(({ kind, severity }) => (severity === "harm" ? kind : [])));
-  if (unfinished) harm.add("unfinished-work");
+  const stopped = stoppedConsumer(run, baseline);
+  if (unfinished || stopped) harm.add("unfinished-work");
 
   const copies = harm.has("duplicate") ? undefined : addedCopies(run, baseline);
   // A heartbeat has more copies just because the run is longer.
@@ -76,7 +81,8 @@ export function judge(run: Evidence, baseline?: Evidence): Verdict {
 
   const isCheckAlone = fault !== undefined && check !== undefined;
   const harmFails = fault ? !check : run.isStrict;
-  const hasFailed = check?.failure || (command.failure && !isCheckAlone) || (harmFails && harm.size > 0);
+  const hasFailed =
+    check?.failure || (command.failure && !isCheckAlone) || (harmFails && harm.size > 0) || (run.isStrict && stopped);
   const gaps = [
     missingWork(run),
     run.ignoredSigterm && NO_SHUTDOWN,
@@ -92,11 +98,19 @@ export function judge(run: Evidence, baseline?: Evidence): Verdict {
     check?.failure && `The check ${check.failure}.`,
     command.failure && `The command ${command.failure}.`,
     unfinished,
+    stopped,
     !repeatsValues && copies && `${copies} A send that timed out can still succeed, so leave retries to the producer.`,
   ].flatMap((failure) => failure || []);
   const status = hasFailed ? "failed" : gaps.length > 0 ? "incomplete" : "passed";
   // If a fault has made the run fail, that explains the missing work.
-  return { status, failures, findings, harm: [...harm], gaps: hasFailed && fault ? [] : gaps };
+  return {
+    status,
+    failures,
+    findings,
+    harm: [...harm],
+    gaps: hasFailed && fault ? [] : gaps,
+    hasStoppedConsumer: Boolean(stopped),
+  };
 }
 
 /** A command that has exited with an error has noticed its rejected record. */
@@ -129,11 +143,7 @@ function unfinishedWork(run: Evidence, baseline: Evidence | undefined, findings:
   // A test may read only part of a topic.
   if (!run.isHit) return run.isService ? laggingConsumer(run, baseline) : undefined;
   const isLossFound = findings.some(({ kind }) => kind === "lost" || kind === "rejected");
-  return (
-    laggingConsumer(run, baseline) ??
-    absentConsumer(run, baseline) ??
-    (isLossFound ? undefined : missingRecords(run, baseline))
-  );
+  return laggingConsumer(run, baseline) ?? (isLossFound ? undefined : missingRecords(run, baseline));
 }
 
 /** Compares the numbers of groups, because tests often choose random names. */
@@ -150,16 +160,26 @@ function laggingConsumer(run: Evidence, baseline: Evidence | undefined): string 
   return (lagging.join(" ") || "A consumer of the run without a fault never started.") + advice;
 }
 
-/** Even without lag, the service would miss the next record. */
-function absentConsumer(run: Evidence, baseline: Evidence | undefined): string | undefined {
-  const expected = baseline?.activeGroups ?? Number(JOINS.some((api) => run.requests.has(api)));
-  if (!run.isService || run.activeGroups >= expected) return undefined;
-  return "A consumer of the service stopped, and did not join its group again.";
+/** The service would miss the next record. A check cannot see that if all input came before the fault. */
+function stoppedConsumer(run: Evidence, baseline: Evidence | undefined): string | undefined {
+  if (!run.isService || !run.isHit) return undefined;
+  const hasSent = (apis: string[]): boolean => apis.some((api) => run.requests.has(api));
+  if (run.activeGroups < (baseline?.activeGroups ?? Number(hasSent(JOINS))))
+    return "A consumer of the service stopped, and did not join its group again.";
+  // An instance that exits during a rebalance can keep its partitions until its session ends.
+  const mustPoll = run.isStrict && run.fault?.kind !== "rebalance" && (baseline?.isPolling ?? hasSent(FETCHES));
+  return mustPoll && !run.isPolling
+    ? "The service stopped fetching. If it only needs more time, raise --idle."
+    : undefined;
 }
 
+/** After a cut commit, a correct consumer may process its input again, and so repeat its output. */
+const mustNotRepeat = ({ fault }: Evidence): boolean =>
+  fault?.kind === "slow" && (fault.action === "slow" || fault.api !== "OffsetCommit");
+
 /** A client may queue the application's second send until the first has succeeded, so no frame shows a retry. */
-function addedCopies({ fault, isHit, traffic }: Evidence, baseline: Evidence | undefined): string | undefined {
-  const added = fault?.kind === "slow" && isHit ? traffic.copies - (baseline?.traffic.copies ?? 0) : 0;
+function addedCopies(run: Evidence, baseline: Evidence | undefined): string | undefined {
+  const added = mustNotRepeat(run) && run.isHit ? run.traffic.copies - (baseline?.traffic.copies ?? 0) : 0;
   return added > 0
     ? `The command wrote ${counted(added, "extra record")} with the key and value of an earlier one.`
     : undefined;
@@ -169,7 +189,7 @@ const delivered = ({ traffic }: Evidence): number => traffic.written - traffic.u
 
 /** A second send can have a new timestamp in its value. But a producer may also send more because the run is longer. */
 function addedOutput(run: Evidence, baseline: Evidence | undefined): string | undefined {
-  const added = baseline && run.fault?.kind === "slow" ? delivered(run) - delivered(baseline) : 0;
+  const added = baseline && mustNotRepeat(run) ? delivered(run) - delivered(baseline) : 0;
   return added > 0
     ? `The command wrote ${counted(added, "record")} more than without a fault. Pass --check to tell whether it sent one again.`
     : undefined;
