@@ -1,6 +1,6 @@
 // Applications with a common bug (see README.md). Arguments: the bug's name, and `bug` or `twin`.
 import { randomUUID } from "node:crypto";
-import { readdirSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import kafkajs from "kafkajs";
 
@@ -98,10 +98,65 @@ async function resendAfterTimeout(bug) {
   await producer.connect();
   const send = () => producer.send({ topic: "orders", messages: [{ key: "order-0", value: "order-0" }] });
   if (!(await Promise.race([send(), ...(bug ? [sleep(1_000)] : [])]))) await send();
-  await producer.disconnect();
+  // kafkajs can leave a socket open after a cut.
+  process.exit();
 }
 
+/** Marks an order as done before it is, so a restart skips it. */
+async function marksBeforeProcessing(bug) {
+  const consumer = await subscribe();
+  await consumer.run({
+    async eachMessage({ message: { key, value } }) {
+      const mark = `charges/done-${key}`;
+      if (existsSync(mark)) return;
+      if (bug) writeFileSync(mark, "");
+      await sleep(100);
+      await charge(value, key);
+      writeFileSync(mark, "");
+    },
+  });
+}
+
+/** Waits for its record only for a second, and then reports success. */
+async function exitsBeforeDelivery(bug) {
+  const producer = kafka.producer({ idempotent: true });
+  await producer.connect();
+  const sent = producer.send({ topic: "orders", messages: [{ key: "order-0", value: "order-0" }] });
+  await (bug ? Promise.race([sent, sleep(1_000)]) : sent);
+  process.exit();
+}
+
+/** Commits after each batch. A timer keeps the process running, as an HTTP server would. */
+async function commitBatches(onFailedCommit) {
+  setInterval(() => {}, 1_000);
+  const consumer = await subscribe();
+  await consumer.run({
+    autoCommit: false,
+    async eachBatch({ batch }) {
+      for (const { key, value } of batch.messages) await charge(value, key);
+      const offset = String(BigInt(batch.lastOffset()) + 1n);
+      await consumer
+        .commitOffsets([{ topic: batch.topic, partition: batch.partition, offset }])
+        .catch((error) => onFailedCommit(error, consumer));
+    },
+  });
+}
+
+/** kafkajs stops a consumer whose handler throws this error. The twin exits, so that it is restarted. */
+const stoppedConsumer = (bug) => commitBatches((error) => (bug ? Promise.reject(error) : process.exit(1)));
+
+/** Pauses after an error, and so remains in its group. Only the twin resumes. */
+const neverResumes = (bug) =>
+  commitBatches((_, consumer) => {
+    consumer.pause([{ topic: "orders" }]);
+    if (!bug) setTimeout(() => consumer.resume([{ topic: "orders" }]), 2_000);
+  });
+
 const APPLICATIONS = {
+  "marks-before-processing": marksBeforeProcessing,
+  "exits-before-delivery": exitsBeforeDelivery,
+  "stopped-consumer": stoppedConsumer,
+  "never-resumes": neverResumes,
   "leaves-batch": leavesBatch,
   "resend-after-timeout": resendAfterTimeout,
   "non-idempotent-handler": nonIdempotentHandler,

@@ -7,7 +7,7 @@ import threading
 import time
 from collections import deque
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
+from contextlib import closing, suppress
 from pathlib import Path
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
@@ -92,7 +92,20 @@ def never_commits(bug):
                 consumer.commit(message, asynchronous=False)
 
 
+def repeats_transaction(bug):
+    """Takes a commit that has timed out for an aborted one."""
+    while True:
+        producer = Producer({**CLIENT, "transactional.id": "checkout"})
+        producer.init_transactions()
+        producer.begin_transaction()
+        producer.produce("orders", key="order-0", value="order-0")
+        producer.flush()
+        with suppress(KafkaException):
+            return producer.commit_transaction(1 if bug else -1)
+
+
 APPLICATIONS = {
+    "repeats-transaction": repeats_transaction,
     "commit-before-processing": commit_before_processing,
     "background-workers": background_workers,
     "ignored-send-error": ignored_send_error,

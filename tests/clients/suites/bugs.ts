@@ -113,6 +113,37 @@ export const BUGS: Record<string, Case> = {
     options: "--topic orders:1 --faults slow --delay 2",
     evidence: { fault: "slow", text: /1 extra record/ },
   },
+  "marks-before-processing": {
+    language: "node",
+    options: "--topic orders:1 --service --idle 1 --faults crash --runs 5",
+    setup: "seed",
+    check: "charged-once",
+    evidence: { fault: "crash", text: /charged 0 times/ },
+  },
+  "exits-before-delivery": {
+    language: "node",
+    options: "--topic orders:1 --faults slow --delay 3",
+    evidence: { fault: "slow", text: /1 record reached no log/ },
+  },
+  "repeats-transaction": {
+    language: "python",
+    options: "--topic orders:1 --faults slow --api EndTxn",
+    evidence: { fault: "slow", text: /1 extra record/ },
+  },
+  "stopped-consumer": {
+    language: "node",
+    options: "--topic orders:1 --service --idle 1 --faults reject",
+    setup: "seed",
+    check: "charged-once",
+    evidence: { fault: "reject", text: /did not join its group again/ },
+  },
+  "never-resumes": {
+    language: "node",
+    options: "--topic orders:1 --service --idle 1 --faults reject",
+    setup: "seed",
+    check: "charged-once",
+    evidence: { fault: "reject", text: /stopped fetching/ },
+  },
   "commit-off-by-one": {
     language: "node",
     options: "--topic orders:1 --service --idle 1 --faults crash --runs 2",
