@@ -2,7 +2,7 @@
 import { join } from "node:path";
 
 import type * as steplog from "../../www/src/cluster/index.js";
-import { expect, moveBy, test } from "./host.js";
+import { expect, test } from "./host.js";
 
 const DIST = join(import.meta.dirname, "../../dist");
 
@@ -25,15 +25,4 @@ test("a cluster in the page survives the kill of a leader", async ({ page, host 
     return result;
   }, "/package/browser.js");
   expect(result).toEqual({ values: ["before", "after"], moved: true, listen: expect.stringContaining("needs Node") });
-});
-
-test("a transaction that its coordinator does not know of yet is not drawn as the previous one", async ({ lab }) => {
-  await lab.open("database-writes", 'step="2"');
-  const card = lab.element.locator(".card.transaction header");
-  await expect(card).toHaveText(/shop-0\s+begun/);
-  await moveBy(lab.element, { step: "3" });
-  await expect(lab.narration).toContainText("Analytics crashes");
-  await expect(card).toHaveText(/shop-0\s+begun/);
-  await lab.goToEnd();
-  await expect(card).toHaveText(/shop-0\s+committed/);
 });

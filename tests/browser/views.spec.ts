@@ -1,7 +1,7 @@
 // What the cluster, sequence and code views show, and how the lab fits its surroundings.
 import type { Locator } from "@playwright/test";
 
-import { PHONE, expect, test, type Lab } from "./lab.js";
+import { PHONE, expect, moveBy, test, type Lab } from "./lab.js";
 
 function broker(lab: Lab, id: number): Locator {
   return lab.element.locator(".card.broker").filter({ hasText: `Broker ${id}` });
@@ -167,4 +167,15 @@ test("a step highlights its printed lines, and ends the output with them", async
     "at most 5",
     "six in flight",
   ]);
+});
+
+test("a transaction that its coordinator does not know of yet is not drawn as the previous one", async ({ lab }) => {
+  await lab.open("database-writes", 'step="2"');
+  const card = lab.element.locator(".card.transaction header");
+  await expect(card).toHaveText(/shop-0\s+begun/);
+  await moveBy(lab.element, { step: "3" });
+  await expect(lab.narration).toContainText("Analytics crashes");
+  await expect(card).toHaveText(/shop-0\s+begun/);
+  await lab.goToEnd();
+  await expect(card).toHaveText(/shop-0\s+committed/);
 });
