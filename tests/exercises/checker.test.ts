@@ -162,7 +162,10 @@ test("a broker's fault hits the partition that the program writes to, whichever 
   };
   assert.deepEqual(faultsWith("failover", `props.put("acks", "1");`), ["failover"]);
   assert.deepEqual(faultsWith("failover", `producer.send(new ProducerRecord<>("audit", "a")).get();`), undefined);
-  assert.deepEqual(faultsWith("outage", `props.put("delivery.timeout.ms", 40000);`), ["outage"]);
+  assert.deepEqual(
+    faultsWith("outage", `props.putAll(Map.of("request.timeout.ms", 500, "delivery.timeout.ms", 1000));`),
+    ["outage"],
+  );
   assert.deepEqual(faultsWith("expiry", ""), ["expiry"]);
 });
 

@@ -43,6 +43,27 @@ test("a complete file for an IDE gets the verdict of its fragment, at its own li
   assert.match(grade("survive-a-failover", whole("survive-a-failover", "Shop").replace('"1"', '"all"')), /^Passed/);
 });
 
+test("an answer's other files reach the exercise's members and the program's classes", () => {
+  const whole = execFileSync(steplog, ["java", "lose-no-order", "Billing"], { encoding: "utf8" });
+  const fragment =
+    "while (running) { var all = consumer.poll(Duration.ZERO); consumer.commitSync(); for (var record : all) handle(record); }";
+  const answers = [
+    [whole, "if (Billing.running) Billing.handle(it);"],
+    [whole, "handle(it);"],
+    [`package shop; ${whole.replace("static void handle", "public $&")}`, "shop.Billing.handle(it);"],
+    [fragment, 'db.get("t", "k"); handle(it);'],
+  ] as const;
+  for (const [index, [program, body]] of answers.entries()) {
+    const folder = join(directory, "several", String(index));
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, "Billing.java"), program.replace("handle(record);", "Work.on(record);"));
+    writeFileSync(join(folder, "Work.java"), `class Work { static void on(ConsumerRecord<?, ?> it) { ${body} } }`);
+  }
+  const { stdout } = spawnSync(steplog, ["grade", "lose-no-order", "several"], { cwd: directory, encoding: "utf8" });
+  // Each bills every order without faults, and commits too early.
+  assert.equal(stdout.match(/failed +order-\d was never billed. The process crashed/g)?.length, answers.length, stdout);
+});
+
 for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [steplog] }))
   describe(`the ${name} command`, () => {
     function grade(...args: string[]) {
@@ -137,10 +158,12 @@ for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [s
     });
 
     test("accounts for every file, and gives an answer the classes of its own folder only", () => {
-      const main = "import util.Sender;\nSender.send(producer, orders);";
+      const main =
+        "import util.Sender;\nfor (var order : orders) if (!Sender.send(producer, order)) reportFailure(order);";
       const sender = (wait: string): string => `package util; public class Sender {
-        public static void send(Producer<String, String> producer, List<String> orders) throws Exception {
-          for (var order : orders) producer.send(new ProducerRecord<>("orders", order))${wait};
+        public static boolean send(Producer<String, String> producer, String order) throws Exception {
+          try { return producer.send(new ProducerRecord<>("orders", order))${wait} != null; }
+          catch (ExecutionException e) { return false; }
         } }`;
       for (const [path, text] of Object.entries({
         "ann/Main.JAVA": main,

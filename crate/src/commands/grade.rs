@@ -41,12 +41,13 @@ impl Grade<'_> {
     fn verdict(self, files: &[Source]) -> Result<Verdict, Message> {
         let mut data_sets = self.lesson.data_sets(self.variant);
         let mut text = files[0].text.clone();
-        for DataSet { experiment, exercise, .. } in &mut data_sets {
+        for DataSet { experiment, exercise, .. } in &data_sets {
             text = experiment.without_jvm_stand_ins(&exercise.client, &text);
-            if let Some(program) = experiment.java_creating_mut(&exercise.client) {
-                let classes = files[1..].iter().map(|it| Source::new(file_name(&it.name).to_owned(), &it.text, ""));
-                program.files.splice(1..1, classes);
-            }
+        }
+        let others =
+            Vec::from_iter(files[1..].iter().map(|it| Source::new(file_name(&it.name).to_owned(), &it.text, "")));
+        for DataSet { experiment, exercise, .. } in &mut data_sets {
+            experiment.add_answer_files(&exercise.client, &text, &others);
         }
         let locate = |CompileError { source, line, column, message, .. }| {
             let Source { name, text, .. } = files.get(source).unwrap_or(&files[0]);

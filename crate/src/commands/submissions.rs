@@ -49,7 +49,7 @@ struct JavaFile<'a> {
     /// Its folder, without the folders of its package.
     root: Vec<&'a str>,
     is_program: bool,
-    /// Another answer may have a class of the same name, so a program must be named after its class for this.
+    /// Other files may use its classes. A program may be another student's, so it must be named after its class for that.
     offers_classes: bool,
 }
 

@@ -153,6 +153,12 @@ impl Library {
 }
 
 impl Listings<'_> {
+    /// The name of the class around the first source, if that is completed as a fragment.
+    pub fn fragment_class(&self) -> Option<String> {
+        let Listings { library, sources, outlines } = self;
+        Some(Listing { source: sources.first()?, outline: outlines.first()?, outlines, library }.class_name())
+    }
+
     pub fn check(&self, contexts: &[Context]) -> (Usage, Vec<CompileError>) {
         let mut usage = Usage::default();
         let result =

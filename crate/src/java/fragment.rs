@@ -110,7 +110,7 @@ impl Listing<'_> {
     }
 
     /// After the file, if Java allows that and the name hides no other.
-    fn class_name(&self) -> String {
+    pub fn class_name(&self) -> String {
         let stem = self.source.name.trim_end_matches(".java");
         let mut name: String =
             stem.chars().skip_while(|c| !c.is_alphabetic()).filter(|c| c.is_alphanumeric()).collect();

@@ -32,7 +32,7 @@ pub(crate) use self::junit::{test_refusal, test_statements};
 pub use self::machine::Location;
 pub(crate) use self::machine::{Caller, Clock, Data, Exit, Host, Machine, Stream, ThreadState};
 pub(crate) use self::syntax::tree::Position;
-pub(crate) use self::syntax::{Item, ItemKind, Outline, PartKind, erase_members, last_argument};
+pub(crate) use self::syntax::{Item, ItemKind, Outline, PartKind, erase_members, last_argument, redirect_references};
 
 /// The library's own package, which programs cannot use.
 const INTERNAL_PACKAGE: &str = "steplog";

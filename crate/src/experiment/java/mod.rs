@@ -1,5 +1,6 @@
 //! An experiment's programs in Java: those that are written in it, and the translation of the others.
 
+mod answer;
 mod binding;
 mod compiler;
 mod customary;
@@ -25,7 +26,7 @@ pub(crate) use self::listing::needed;
 pub(crate) use self::scheduled::{generate_scheduled, schedule_generation};
 pub(crate) use self::supply::first_line;
 use super::{Client, Experiment};
-use crate::java::{CompileError, Source, erase_members};
+use crate::java::{CompileError, Source};
 use crate::message::{Message, message};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::script::QueryKind;
@@ -94,14 +95,6 @@ impl Experiment {
             Some(client) if self.own_topics().is_empty() => Err(message!("run-java-no-topics", name = client.name)),
             _ => Ok(()),
         }
-    }
-
-    /// Removes from a file for a JVM the unchanged copies of `handle`, `db`, the settings and the set-up of a client, so
-    /// that a run can supply its own.
-    pub(crate) fn without_jvm_stand_ins(&self, client: &str, text: &str) -> String {
-        let Some(program) = self.java_program(client) else { return text.to_owned() };
-        let stand_ins = customary::jvm_stand_ins(&program.with_fixed(&self.java_config(client)), self.own_topics());
-        erase_members(&erase_members(text, &stand_ins), &program.files[0].setup)
     }
 
     /// The Java program that creates a declared client.

@@ -1,4 +1,4 @@
-//! Removes known members from a class, however they are formatted.
+//! Removes known members from a class however they are formatted, and redirects the references to them.
 
 use super::lexer::tokens;
 use super::{Outline, PartKind};
@@ -12,11 +12,30 @@ pub(crate) fn erase_members(text: &str, members: &str) -> String {
         let wanted = outline.tokens_of(part);
         let found = all.windows(wanted.len()).position(|window| window.iter().map(|token| &token.text).eq(wanted));
         erased.extend(found.map(|first| {
-            // A nested class is made static.
-            let start = all[..first].last().filter(|token| token.text == "static").unwrap_or(&all[first]).start;
+            // A nested class is made static, and a user makes a member public for another package.
+            let added = all[..first].iter().rev().take_while(|token| matches!(token.text, "static" | "public"));
+            let start = added.last().unwrap_or(&all[first]).start;
             start..=all[first + wanted.len() - 1].start
         }));
     }
     let is_erased = |byte| erased.iter().any(|range| range.contains(&byte));
     text.char_indices().map(|(byte, c)| if c != '\n' && is_erased(byte) { ' ' } else { c }).collect()
+}
+
+/// Rewrites `text` for a `program` whose classes are now nested in the class `outer`, which has their erased members.
+pub(crate) fn redirect_references(
+    text: &str,
+    program: &Outline<'_>,
+    outer: &str,
+    is_erased: &dyn Fn(&str) -> bool,
+) -> String {
+    let (all, mut text) = (tokens(text, 1).unwrap_or_default(), text.to_owned());
+    for (index, token) in all.iter().enumerate().rev().filter(|(_, it)| program.classes().any(|class| class == it.text))
+    {
+        let names_erased =
+            matches!(&all[index + 1..], [dot, member, ..] if matches!(dot.text, "." | "::") && is_erased(member.text));
+        let replacement = if names_erased { outer.to_owned() } else { format!("{outer}.{}", token.text) };
+        text.replace_range(token.start..token.start + token.text.len(), &replacement);
+    }
+    text
 }

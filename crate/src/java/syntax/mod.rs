@@ -14,7 +14,7 @@ pub(super) mod tree;
 mod types;
 
 pub(super) use self::copied::{for_javac, repaired};
-pub(crate) use self::erase::erase_members;
+pub(crate) use self::erase::{erase_members, redirect_references};
 pub(crate) use self::items::{Item, ItemKind};
 pub(super) use self::lexer::is_word;
 pub(crate) use self::outline::{Outline, Part, PartKind};

@@ -55,7 +55,8 @@ pub(super) enum Runtime {
     Jvm,
 }
 
-const HANDLE: &str = "static void handle(ConsumerRecord<?, ?> record) {\n    steplog.app.Handler.handle(record);\n}";
+pub(super) const HANDLE: &str =
+    "static void handle(ConsumerRecord<?, ?> record) {\n    steplog.app.Handler.handle(record);\n}";
 const JVM_HANDLE: &str = r#"static void handle(ConsumerRecord<?, ?> record) {
     System.out.println(record.topic() + "-" + record.partition() + "@" + record.offset() + " " + record.value());
 }"#;
@@ -63,7 +64,7 @@ const JVM_HANDLE: &str = r#"static void handle(ConsumerRecord<?, ?> record) {
 /// The class that the interpreter's `handle` calls.
 const HANDLER_CLASS: &str = "steplog.app.Handler";
 
-const DATABASE: &str = "static final steplog.app.Database db = new steplog.app.Database();";
+pub(super) const DATABASE: &str = "static final steplog.app.Database db = new steplog.app.Database();";
 const JVM_DATABASE: &str = include_str!("Database.java");
 
 /// Ctrl-C ends the loop, and leaves `main` time to close its clients.

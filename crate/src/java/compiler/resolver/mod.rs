@@ -320,8 +320,9 @@ impl Resolver {
                 return Ok(instance.map_or_else(|| Receiver::Type(symbols.own_type(class)), Receiver::Instance));
             }
         }
-        let (place, is_public) = (&self.place, |access, _| access == Access::Public);
-        let imported = symbols.static_imports(name, place).into_iter().find(|class| has(*class, &is_public));
+        let place = &self.place;
+        let is_accessible = |access, owner| symbols.is_accessible(access, owner, place);
+        let imported = symbols.static_imports(name, place).into_iter().find(|class| has(*class, &is_accessible));
         imported.map(|class| Receiver::Type(Type::raw(class))).ok_or_else(|| {
             let own = place.class.map_or_else(|| symbols.object(), Type::raw);
             self.unresolved(symbols, at, name, true, symbols.unknown_member(&own, name, place))

@@ -1,0 +1,44 @@
+//! Fits an answer from an IDE into an exercise, which has its own `handle`, `db`, settings and set-up.
+
+use super::customary::{DATABASE, HANDLE, NAMES, jvm_stand_ins};
+use super::library::with_library;
+use crate::experiment::Experiment;
+use crate::java::{Outline, Source, erase_members, redirect_references};
+
+impl Experiment {
+    /// Removes from a file for a JVM the unchanged copies of `handle`, `db`, the settings and the set-up of a client, so
+    /// that a run can supply its own.
+    pub(crate) fn without_jvm_stand_ins(&self, client: &str, text: &str) -> String {
+        let Some(program) = self.java_program(client) else { return text.to_owned() };
+        let stand_ins = jvm_stand_ins(&program.with_fixed(&self.java_config(client)), self.own_topics());
+        erase_members(&erase_members(text, &stand_ins), &program.files[0].setup)
+    }
+
+    /// Adds the other files of an answer, right after its program, which is `text` without its stand-ins.
+    ///
+    /// The program becomes a fragment, whose class has the exercise's members. The other files import those.
+    pub(crate) fn add_answer_files(&mut self, client: &str, text: &str, others: &[Source]) {
+        let Some(program) = self.java_creating_mut(client).filter(|_| !others.is_empty()) else { return };
+        let (files, outline) = (&mut program.files, Outline::of_text(text));
+        files.splice(1..1, others.iter().cloned());
+        text.clone_into(&mut files[0].text);
+        // Any member outside a class makes it a fragment.
+        files[0].supplied.push("static {}".to_owned());
+        let declares = |name: &str| outline.items.iter().any(|item| item.name == name && item.is_declaration());
+        for (name, member) in [("handle", HANDLE), ("db", DATABASE)] {
+            if !declares(name) && others.iter().any(|other| Outline::of_text(&other.text).has(&[name])) {
+                files[0].supplied.push(format!("public {member}"));
+            }
+        }
+        // The check reports a syntax error.
+        let Ok(Some(class)) = with_library(|library| library.read(files).ok()?.fragment_class()) else { return };
+        let package = outline.package.as_ref().map(|name| format!("{name}.")).unwrap_or_default();
+        let setup = files[0].setup.clone();
+        let setup = Outline::of_text(&setup);
+        let is_erased = |name: &str| !declares(name) && (NAMES.contains(&name) || setup.declares(name));
+        for other in &mut files[1..=others.len()] {
+            other.text = redirect_references(&other.text, &outline, &class, &is_erased);
+            other.setup = format!("import static {package}{class}.*;");
+        }
+    }
+}
