@@ -1,15 +1,18 @@
-// Readers copy the built-in solutions, so each must also survive the faults that its exercise leaves out.
+// Readers copy the built-in solutions, so each must also survive the faults that its exercise leaves out, with
+// Kafka's defaults for the settings that it does not show.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { parse, stringify } from "smol-toml";
 
 import { compile } from "../../www/pkg/steplog.js";
+import { CONSUMER_DEFAULTS } from "./defaults.ts";
 import { check, exercises } from "./exercises.ts";
 
 interface File {
-  exercise: { faults: string[]; data_sets?: string; requirement: Record<string, unknown>[] };
+  exercise: { client: string; faults: string[]; data_sets?: string; requirement: Record<string, unknown>[] };
   knob: [{ default?: string }];
+  client: { name: string; kind: string; config?: Record<string, unknown> }[];
 }
 
 const OF_SENDS = ["lost-response", "slow", "retriable-error", "reject", "outage", "expiry"];
@@ -41,9 +44,20 @@ function changed(name: string, change: (file: File) => void) {
   return { bytes: compile(name, name, stringify(file)) };
 }
 
+/** These name something or scale time. With a small `batch.size`, a few orders take several requests, as under load. */
+const MAY_BE_HIDDEN = /^(group\.id|value\.deserializer|batch\.size|.+\.ms)$/;
+
+function useKafkaDefaults(file: File): void {
+  const client = file.client.find(({ name }) => name === file.exercise.client) ?? assert.fail();
+  const hidden = Object.entries(client.config ?? {}).filter(([key]) => MAY_BE_HIDDEN.test(key));
+  client.config = { ...(client.kind === "consumer" && CONSUMER_DEFAULTS), ...Object.fromEntries(hidden) };
+}
+
 for (const { name, solution } of exercises)
-  test(`the solution of ${name} survives the other faults`, () => {
-    const strict = changed(name, ({ exercise }) => {
+  test(`the solution of ${name} survives the other faults on Kafka's defaults`, () => {
+    const strict = changed(name, (file) => {
+      useKafkaDefaults(file);
+      const { exercise } = file;
       const others = (APPLICABLE[name] ?? assert.fail(name)).filter((fault) => !exercise.faults.includes(fault));
       // A record that is rejected for good, or has expired, can only be reported.
       if (others.includes("reject"))
@@ -51,7 +65,11 @@ for (const { name, solution } of exercises)
           { ...one, without_faults: ["reject", "expiry"] },
           { ...one, unless_error: true },
         ]);
-      exercise.faults = others;
+      // The backlog of this data set is too short to exceed the task's limit, whatever `max.poll.records` is.
+      for (const one of exercise.requirement) if (one["kind"] === "unhandled") one["max"] = 2;
+      // After an exception, an automatic commit in `close()` would skip the rest of the poll.
+      exercise.faults =
+        solution.includes(".poll(") && exercise.faults.includes("throw") ? [...others, "throw"] : others;
     });
     const { summary, failure } = check(strict, solution);
     assert.deepEqual(failure, undefined);
@@ -59,6 +77,18 @@ for (const { name, solution } of exercises)
     if (name === "keep-the-order")
       assert.match(check(strict, solution.replace("result.get()", "")).failure?.causes[0]?.en ?? "", /INVALID_RECORD/);
   });
+
+test("the solution of worker-pool handles one order of a key at a time", () => {
+  const { solution } = exercises.find(({ name }) => name === "worker-pool") ?? assert.fail();
+  const withoutFaults = changed("worker-pool", ({ exercise }) => (exercise.faults = []));
+  const program = `static final Map<String, String> unfinished = new ConcurrentHashMap<>();
+    void handleAlone(ConsumerRecord<String, String> record) {
+      if (unfinished.put(record.key(), record.value()) == null) handle(record);
+      unfinished.remove(record.key());
+    }
+    ${solution.replace("handle(", "handleAlone(")}`;
+  assert.deepEqual(check(withoutFaults, program).failure, undefined);
+});
 
 test("with two instances, a total needs an atomic update", () => {
   const ledger = changed("bill-once", ({ exercise }) => {

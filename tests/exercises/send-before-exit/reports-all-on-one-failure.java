@@ -1,5 +1,5 @@
 // order-3 is rejected, and order-1 and order-2, which the broker acknowledged, are reported as failed too.
-// Problem: but the broker acknowledged it
+// Problem: but the producer reported it as sent
 // Faults: reject
 var failed = new AtomicBoolean();
 try (var producer = new KafkaProducer<String, String>(props)) {
