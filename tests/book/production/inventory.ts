@@ -1,4 +1,5 @@
 // Every Java program of the book, with the scenario that it must pass, or the reason why it has none.
+import { splitListing } from "../../java/book/samples.ts";
 import { GROUP, type Inventory, RESTARTED, type Requirement, SESSION, type Scenario } from "./scenario.ts";
 
 /** `rebalance` and `pause` start a second instance. */
@@ -22,13 +23,16 @@ const doneOrFailed = (requirement: Requirement): Requirement[] => [
 
 const RECORD = "ConsumerRecord<String, String> record";
 const PROCESS = `void process(${RECORD}) { handle(record); }`;
-const TRANSACTIONAL = `props.put("transactional.id", UUID.randomUUID().toString());
+const TRANSACTIONAL = `String instance = UUID.randomUUID().toString();
   props.put("transaction.timeout.ms", 3000);`;
 const attempt = (name: string): string => `boolean ${name}(${RECORD}) {
   try { handle(record); return true; } catch (RuntimeException e) { return false; }
 }`;
 
-const inLoop = (code: string): string => `while (running) {\n${code}}`;
+function inLoop(code: string): string {
+  const { preparation, body } = splitListing(code);
+  return `${preparation}while (running) {\n${body}}`;
+}
 
 /** Adds `handle` after the first print statement, which stands for the work. */
 const handling = (record: string) => (code: string) => code.replace(/System\.out\.[^;]+;/, `$& handle(${record});`);
@@ -142,7 +146,8 @@ export const LISTINGS: Inventory = {
   transfer: job({
     outputs: ["debits", "credits"],
     setup: `var debit = new ProducerRecord<>("debits", "card-1", "20");
-      var credit = new ProducerRecord<>("credits", "card-2", "20");`,
+      var credit = new ProducerRecord<>("credits", "card-2", "20");
+      String instance = "1";`,
     faults: [...OF_PROCESS, ...OF_REQUESTS, ...OF_SENDS],
     requirements: [
       ...same({ topic: "debits" }, { topic: "credits" }),
@@ -151,17 +156,15 @@ export const LISTINGS: Inventory = {
   }),
   transform: atLeastOnce("orders", {
     outputs: ["payments"],
+    aborted: "80",
     setup: `${TRANSACTIONAL}
-      props.put("isolation.level", "read_committed");
-      consumer.subscribe(List.of("orders"));
-      producer.initTransactions();
       ProducerRecord<String, String> paymentFor(${RECORD}) {
         handle(record);
         return new ProducerRecord<>("payments", record.value());
       }`,
     complete: inLoop,
     faults: [...OF_PROCESS, ...OF_HANDLE, ...OF_REQUESTS, ...OF_SENDS],
-    requirements: [allIn(VALID, { topic: "payments" }), once({ topic: "payments" }), committed("orders")],
+    requirements: [...same(VALID, { topic: "payments" }), once({ topic: "payments" }), committed("orders")],
   }),
   "stored-offsets": atLeastOnce("orders", { faults: [...OF_PROCESS, "throw"], ...oneRowEach("sales", VALID.values) }),
   "outbox-table": {
@@ -190,7 +193,6 @@ export const LISTINGS: Inventory = {
     requirements: [allIn(VALID, HANDLED), noneIn(VALID, { table: "overtaking" }), committed("parcels")],
   }),
   "dead-letters": forwarding("payments", "dead-letters", {
-    setup: 'consumer.subscribe(List.of("payments"));',
     complete: (code) => inLoop(handling("record")(code)),
   }),
   unreadable: atLeastOnce("payments", {
@@ -244,7 +246,10 @@ export const LESSONS: Inventory = {
     faults: [...OF_PROCESS, ...OF_HANDLE],
     ...oneRowEach("sales"),
   }),
-  "database-writes App key": atLeastOnce("orders", { setup: TRANSACTIONAL, ...oneRowEach("sales") }),
+  "database-writes App key": atLeastOnce("orders", {
+    setup: `${TRANSACTIONAL} props.put("transactional.id", instance);`,
+    ...oneRowEach("sales"),
+  }),
   "poison-record Ledger restart": MISTAKE,
   "poison-record Ledger skip": atLeastOnce("payments", { records: WITH_INVALID, setup: PARSE }),
   "poison-record Ledger dead-letter": forwarding("payments", "payments.dlt", { setup: PARSE }),

@@ -27,7 +27,10 @@ const combinations = ({ knob = [] }: File): Knobs[] =>
     [{}],
   );
 
-/** What the Code tab shows for each Java client and all knob values. */
+/** A scenario has its own names and times. */
+const OF_SCENARIO = /\.(id|ms)$/;
+
+/** What the Code tab shows for each Java client and all knob values: its settings, and its program. */
 export function* lessonPrograms(): Generator<Program> {
   const { compiled, sources } = compileExperiments();
   for (const { name: lesson, bytes, isExercise } of compiled.values()) {
@@ -40,7 +43,14 @@ export function* lessonPrograms(): Generator<Program> {
         );
         if (!exists) continue;
         const session = new Session(bytes, undefined, knobs);
-        yield [[lesson, name, ...Object.values(knobs)].join(" "), session.code(name).program.join("\n")];
+        const { config } = session.lesson().clients.find((client) => client.name === name) ?? assert.fail(name);
+        const settings = config
+          .filter(([key]) => !OF_SCENARIO.test(key))
+          .map(([key, value]) => `props.put("${key}", "${value}");`);
+        yield [
+          [lesson, name, ...Object.values(knobs)].join(" "),
+          [...settings, ...session.code(name).program].join("\n"),
+        ];
         session.free();
       }
   }

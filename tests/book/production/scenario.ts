@@ -1,10 +1,11 @@
-// Checks a program of the book as an exercise.
+// Checks a program of the book as an exercise. Hidden client settings only name something or scale time.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { stringify } from "smol-toml";
 
 import { compile } from "../../../www/pkg/steplog.js";
+import { CONSUMER_DEFAULTS } from "../../exercises/defaults.ts";
 import { check } from "../../exercises/exercises.ts";
 import type { Program } from "./programs.ts";
 
@@ -15,6 +16,8 @@ export interface Scenario {
   /** The topic that the program reads. */
   input?: string;
   records?: [partition: number, key: string, value: string][];
+  /** The value of a record before these, whose transaction is aborted. */
+  aborted?: string;
   outputs?: string[];
   partitions?: number;
   tables?: string[];
@@ -57,18 +60,27 @@ const CONSUMER = {
   start_at: "300 ms",
   endless: true,
   min_poll: "1 s",
-  config: { "group.id": GROUP, "enable.auto.commit": false, "fetch.max.wait.ms": 5000, ...SESSION },
+  config: { "group.id": GROUP, ...CONSUMER_DEFAULTS, "fetch.max.wait.ms": 5000, ...SESSION },
   ...RESTARTED,
 };
 
-function shop({ input, records = [] }: Scenario) {
+function shop({ input, records = [], aborted }: Scenario) {
+  const abort = `props.put("transactional.id", "shop");
+    try (var aborting = new KafkaProducer<String, String>(props)) {
+      aborting.initTransactions();
+      aborting.beginTransaction();
+      aborting.send(new ProducerRecord<>("${input}", 0, null, "${aborted}")).get();
+      aborting.abortTransaction();
+    }
+    props.remove("transactional.id");
+    var producer = new KafkaProducer<String, String>(props);`;
   const java = `for (var record : List.of(${records.map(
     ([partition, key, value]) => `new ProducerRecord<>("${input}", ${partition}, "${key}", "${value}")`,
   )})) {
     record.headers().add("trace", record.value().getBytes());
     producer.send(record);
   }`;
-  return { name: "Shop", kind: "producer", java };
+  return { name: "Shop", kind: "producer", java: aborted ? `${abort} ${java} producer.close();` : java };
 }
 
 function exerciseOf(scenario: Scenario, java: string): { bytes: Uint8Array } {

@@ -9,7 +9,7 @@ import { temporaryDirectory } from "../../support/processes.mjs";
 import { steplog } from "../../support/binary.mjs";
 import { QUICK_JVM } from "../libraries.js";
 import { classPath, compile } from "../programs.js";
-import type { Sample } from "./samples.js";
+import { type Sample, splitListing } from "./samples.js";
 
 /** Ends a sample that hangs. */
 const SAMPLE_MS_MAX = 180_000;
@@ -35,13 +35,13 @@ async function linesOf(command: string, args: string[]): Promise<string[]> {
   return stdout.split("\n").filter((line) => line.trim() !== "");
 }
 
-/** Makes each sample the `run` method of a subclass of Sample.java. */
+/** Makes each sample the `run` method of a subclass of Sample.java, which prepares the clients itself. */
 export function compileJava(samples: Sample[]): void {
   const imports = IMPORTS.map((name) => `import ${name}.*;`).join(" ");
   const files = samples.map((sample, index) => {
     const name = `Sample${index}`;
     const file = join(directory, `${name}.java`);
-    const code = sample.code.replaceAll('"localhost:9092"', "address");
+    const code = splitListing(sample.code).body.replaceAll('"localhost:9092"', "address");
     writeFileSync(file, `${imports} class ${name} extends Sample { void run() {\n${code}}}\n`);
     classNames.set(sample, name);
     return file;

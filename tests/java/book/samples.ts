@@ -29,6 +29,12 @@ const samplesIn = (page: string, markdown: string): Sample[] =>
     setup,
   }));
 
+/** A listing that begins with settings has an empty line after the statements that prepare its clients. */
+export function splitListing(code: string): { preparation: string; body: string } {
+  const preparation = /^props\.put(.+\n)+\n/.exec(code)?.[0] ?? "";
+  return { preparation, body: code.slice(preparation.length) };
+}
+
 /** In the book's order. */
 export function samples(language: "en" | "zh"): Sample[] {
   const read = (page: string): string => readFileSync(join(root, "book", language, "src", `${page}.md`), "utf8");
