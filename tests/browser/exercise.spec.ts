@@ -130,6 +130,7 @@ test("a check shows its progress and can be cancelled, and hints come one at a t
 
 test("a lesson's Java is edited, and then meets the lesson's crash", async ({ lab }) => {
   await lab.open("worker-threads", 'view="code"');
+  await expect(lab.element.locator("step-code .settings")).toContainText("enable.auto.commit=false");
   await lab.button("Edit").click();
   await expect(editor(lab)).toContainText("newFixedThreadPool");
   await replaceText(editor(lab), `consumer.subscribe(List.of("shipments"));\n${CURE}`);

@@ -11,7 +11,7 @@ const STARTERS: Record<string, ExpectedFailure> = {
   "keep-the-order": { problem: /is out of sequence/, faults: ["lost-response"] },
   "lose-no-order": { problem: /order-\d was never billed/, faults: ["crash"] },
   "bill-once": { problem: /order-1 was billed twice/, faults: ["crash"] },
-  "pass-the-poison": { problem: /#\?! makes `poll\(\)` throw/, faults: [] },
+  "pass-the-poison": { problem: /#\?! is not a valid order/, faults: [] },
   "slow-work": { problem: /did not poll for 3\d\d\d ms/, faults: [] },
   "worker-pool": { problem: /order-\d was never billed/, faults: ["crash"] },
   "copy-exactly-once": { problem: /invoice-1 was written twice/, faults: ["crash"] },
@@ -89,7 +89,7 @@ describe("a verdict", () => {
   test("names the step that repeats for ever", () => {
     const readsAllTopics = (exercise: Exercise): string => solutionOf(exercise).replace(/consumer.subscribe.*/, "");
     const [cause] = failureOf("pass-the-poison", readsAllTopics).causes;
-    assert.match(cause?.en ?? "", /line 10 passed #\?! to the producer at least \d+ times/);
+    assert.match(cause?.en ?? "", /line 14 passed #\?! to the producer at least \d+ times/);
   });
 
   const historyOf = ({ history }: Failure): string[] => history.map(({ en }) => en);
@@ -107,16 +107,16 @@ describe("a verdict", () => {
   test("has the true result of each send", () => {
     const ignoresErrors = (it: Exercise): string => solutionOf(it).replace("error != null", "false");
     assert.deepEqual(historyOf(failureOf("send-before-exit", ignoresErrors)), [
-      "line 3: passed order-1 to the producer",
+      "line 4: passed order-1 to the producer",
       "the producer sent order-1 to the broker",
-      "line 3: the send of order-1 failed with InvalidRecordException",
+      "line 4: the send of order-1 failed with InvalidRecordException",
       "the program exited with status 0",
     ]);
   });
 
   test("shows the row that made the program skip a record", () => {
     const failure = failureOf("bill-once", (it) => solutionOf(it).replace("record.value()", '"order-1"'));
-    assert.equal(historyOf(failure)[1], "line 3: found order-1 in the table bills, and inserted nothing");
+    assert.equal(historyOf(failure)[1], "line 6: found order-1 in the table bills, and inserted nothing");
   });
 
   test("shows a commit that moves the offset back", () => {
@@ -136,7 +136,7 @@ describe("a verdict", () => {
     const { exception, causes } = failureOf("slow-work", (it) =>
       solutionOf(it).replace("work.get();", "work = null; $&").replace("worker.shutdown();", ""),
     );
-    assert.match(exception?.en ?? "", /^Exception in thread "main" java.lang.NullPointerException.*Billing.java:15/s);
+    assert.match(exception?.en ?? "", /^Exception in thread "main" java.lang.NullPointerException.*Billing.java:20/s);
     assert.match(causes.at(-1)?.en ?? "", /has not exited/);
   });
 

@@ -124,12 +124,16 @@ export class StepCode extends LitElement {
     if (client.isJava) return this.#javaProgram(client);
     // The Java listing starts with the settings.
     const listsSettings = this.prefersJava && code.java !== undefined;
-    const settings = client.config.map(([key, value], index) => html`${index > 0 ? " · " : ""}${key}=<b>${value}</b>`);
     return html`
       <div class="toolbar">${this.#chooser(client)} ${code.java ? this.#javaControls(code.java) : nothing}</div>
-      ${listsSettings ? nothing : html`<p class="settings">${settings.length > 0 ? settings : text.defaults}</p>`}
-      ${this.#listing(client, code)} ${client.kind === "raw" ? html`<p>${text.raw}</p>` : nothing}
+      ${listsSettings ? nothing : this.#settings(client)} ${this.#listing(client, code)}
+      ${client.kind === "raw" ? html`<p>${text.raw}</p>` : nothing}
     `;
+  }
+
+  #settings({ config }: Client): TemplateResult {
+    const settings = config.map(([key, value], index) => html`${index > 0 ? " · " : ""}${key}=<b>${value}</b>`);
+    return html`<p class="settings">${settings.length > 0 ? settings : codeMessages[this.language].defaults}</p>`;
   }
 
   #title(name: string): string {
@@ -168,6 +172,7 @@ export class StepCode extends LitElement {
         </button>
         ${files.map((file) => html`<step-copy .file=${file} .language=${language}>${files.length > 1 ? file.name : nothing}</step-copy>`)}
       </div>
+      ${client.config.length > 0 ? this.#settings(client) : nothing}
       <step-java .process=${session.javaProcess(client.name, true)} .language=${language}></step-java>
       <p>${javaMessages[language].interpreter}</p>`;
   }
