@@ -60,3 +60,14 @@ test("a released page has its reader's saved edits, and its listing is a lab's c
     await expect(blocks.nth(index).locator(".stdout")).toHaveText(output);
   }
 });
+
+test("an edit of a book's listing can be restored after the listing has gained its settings", async ({ page }) => {
+  const released = "var records = consumer.poll(timeout); consumer.commitSync(); records.forEach(this::process);";
+  const saved = { [`steplog:/book/en/delivery.html:block:${released}`]: "0=int+mine%3B" };
+  await page.addInitScript((items) => void Object.assign(localStorage, items), saved);
+  await page.goto("/book/en/delivery.html");
+  const block = page.locator("step-command").first();
+  await block.scrollIntoViewIfNeeded();
+  await button(block, "Restore my edit").click();
+  await expect(block.locator(".cm-content")).toHaveText("int mine;");
+});

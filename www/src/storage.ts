@@ -12,6 +12,14 @@ export function readStored(key: string): string {
   }
 }
 
+export function storedKeys(): string[] {
+  try {
+    return Object.keys(localStorage);
+  } catch {
+    return [];
+  }
+}
+
 /** An empty value removes the key. Returns whether the browser has stored it. */
 export function store(key: string, value: string): boolean {
   try {

@@ -1,7 +1,7 @@
 // What the reader has typed, by name, under one key of the browser's storage. A text that a button or another tab
 // replaces becomes a backup.
 
-import { readStored, store } from "../storage.js";
+import { readStored, store, storedKeys } from "../storage.js";
 
 /** For each name. A browser gives a whole site about 5 MB. */
 const BACKUPS_MAX = 10;
@@ -19,6 +19,12 @@ export class SavedTexts {
   constructor(key: string | undefined) {
     this.#key = key;
     [this.#texts, this.#backups] = [this.#read(""), this.#read(":backups")];
+  }
+
+  /** The keys with this prefix that have texts or backups, without the prefix. */
+  static keysAfter(prefix: string): Set<string> {
+    const keys = storedKeys().filter((key) => key.startsWith(prefix));
+    return new Set(keys.map((key) => key.slice(prefix.length).replace(/:backups$/, "")));
   }
 
   get names(): string[] {
@@ -52,6 +58,11 @@ export class SavedTexts {
   discard(name: string): void {
     this.#backUp(name, this.get(name) ?? "");
     this.set(name, "");
+  }
+
+  /** Copies all of the other's texts and backups, as backups. */
+  addBackups(name: string, other: SavedTexts): void {
+    for (const text of [...other.#backups.values(), ...other.#texts.values()]) this.#backUp(name, text);
   }
 
   canRestore(name: string): boolean {

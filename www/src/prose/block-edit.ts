@@ -4,8 +4,19 @@ import { CodeBlock } from "../code-block.js";
 import { SavedTexts } from "../lab/saved-texts.js";
 import { edits } from "./page-chapter.js";
 
+/** A block that is more times as long as an earlier one is another block. */
+const GROWTH_MAX = 3;
+
 /** A highlighter that runs in the browser may change the white space. */
 const normalized = (text: string): string => text.trim().replace(/\s+/g, " ");
+
+/** Whether an author may have made `text` by adding to `earlier`. */
+function isExtensionOf(earlier: string, text: string): boolean {
+  const kept = earlier.split(" ");
+  const words = text.split(" ");
+  const found = words.reduce((count, word) => count + Number(word === kept[count]), 0);
+  return found === kept.length && words.length <= GROWTH_MAX * kept.length;
+}
 
 export class BlockEdit {
   readonly block: CodeBlock;
@@ -17,10 +28,21 @@ export class BlockEdit {
     this.block = block;
     this.#original = normalized(block.text);
     // The key has the author's text, so an edit stays with its block when the author adds others.
-    this.#saved = new SavedTexts(`steplog:${location.pathname}:block:${this.#original}`);
+    const prefix = `steplog:${location.pathname}:block:`;
+    this.#saved = new SavedTexts(prefix + this.#original);
+    if (this.#saved.isEmpty) this.#backUpEarlierEdits(prefix);
     const saved = !this.#saved.isEmpty && this.#saved.get(this.#name);
     if (saved) edits.set(block.code, saved);
     else edits.delete(block.code);
+  }
+
+  /** After the author has added to the block, the reader sees the new text, and can restore an edit of the old one. */
+  #backUpEarlierEdits(prefix: string): void {
+    const isOnPage = (earlier: string): boolean =>
+      CodeBlock.inside(document).some(({ text }) => normalized(text) === earlier);
+    for (const earlier of SavedTexts.keysAfter(prefix))
+      if (isExtensionOf(earlier, this.#original) && !isOnPage(earlier))
+        this.#saved.addBackups(this.#name, new SavedTexts(prefix + earlier));
   }
 
   /** The number of earlier blocks with the same text. It reads the whole page, so it is used only for an edit. */
