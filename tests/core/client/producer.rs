@@ -365,6 +365,21 @@ fn flush_sends_at_once_and_returns_when_all_callbacks_have_fired() {
     assert!(acked < done);
 }
 
+/// Kafka's sender handles the timeout, and so queues the retry, before it looks for remaining work (Sender.run).
+#[test]
+fn close_waits_for_the_retry_of_a_request_that_times_out() {
+    let mut world = World::warm_producer(&[("linger.ms", "0"), ("request.timeout.ms", "1000")]);
+    world.frozen = true;
+    let call = world.send("a");
+    let close = world.call(Command::Close { timeout: Duration::from_ms(60_000) });
+    world.run(1500);
+    assert_eq!((world.failed(call), world.reply(close)), (None, None));
+    world.frozen = false;
+    world.run(30_000);
+    assert!(world.offset(call).is_some());
+    assert_eq!(world.reply(close), Some(&Reply::Done));
+}
+
 #[test]
 fn close_sends_pending_records_and_fails_them_after_its_timeout() {
     let mut world = World::producer(&[("linger.ms", "60000")]);

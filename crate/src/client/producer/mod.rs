@@ -247,7 +247,9 @@ impl Producer {
     fn close_if_done(&mut self, outbox: &mut Outbox<'_>) {
         let Some(closing) = self.closing.clone() else { return };
         let in_transaction = self.transactions.as_ref().is_some_and(Transactions::is_ongoing);
-        let idle = !in_transaction && !self.accumulator.has_undrained() && !self.network.has_in_flight();
+        let is_sending = self.accumulator.has_undrained() || self.network.has_in_flight();
+        // A batch whose request has just timed out is no longer in flight, and not yet queued again.
+        let idle = !in_transaction && !is_sending && self.accumulator.incomplete().is_empty();
         let late = outbox.now_ms() >= closing.deadline_ms;
         if !idle && !late {
             return;
