@@ -67,7 +67,7 @@ test("a link whose crash has moved shows the failure, and can be replayed exactl
   await lab.button(REPLAY).click();
   await expect(verdict(lab)).toContainText("failed in a different run");
   await expect(counters).not.toContainText("never processed");
-  await lab.expectStatus({ link: expect.stringMatching(/failure=none.*do\.300500_/) });
+  await expect.poll(async () => (await lab.status()).link).toMatch(/failure=none.*do\.300500_/);
 
   await open(lab, linkWithCrash(wrong, "&failure=throw"));
   await expect(verdict(lab)).toContainText("An injected exception");

@@ -167,6 +167,7 @@ for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [s
         } }`;
       for (const [path, text] of Object.entries({
         "ann/Main.JAVA": main,
+        "ann/old/Sender.java": "package old; class Sender {}",
         "ann/util/Sender.java": sender(".get()"),
         "bob/Main.java": main,
         "bob/Sender.java": sender(".got()"),
@@ -185,6 +186,7 @@ for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [s
       ];
       assert.deepEqual(files.map(row), [
         [join("course/ann/Main.JAVA"), true, [join("course/ann/util/Sender.java")], undefined],
+        [join("course/ann/old/Sender.java"), false, [], undefined],
         [join("course/bob/Main.java"), false, [join("course/bob/Sender.java")], join("course/bob/Sender.java")],
         [join("course/cat.java"), false, [], join("course/cat.java")],
       ]);

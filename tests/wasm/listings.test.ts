@@ -232,6 +232,13 @@ test("a complete file reads only the topics of its chapter and its own, or asks 
   assert.match(file(poll, []), /subscribe\(customaryTopics\(\)\).*throw new IllegalStateException/s);
 });
 
+test("a supplied consumer reads no internal topic with the consumer protocol", () => {
+  const text = `props.put("group.protocol", "consumer"); ${FEED} producer.flush();
+    while (consumer.assignment().isEmpty()) consumer.poll(Duration.ofMillis(100));
+    System.out.println(consumer.assignment());`;
+  assert.equal(printed(checkLast(text).sources), "[fed-0]");
+});
+
 test("a summary lists the records of a transaction by how that ended", () => {
   const send = (value: string): string =>
     `producer.beginTransaction(); producer.send(new ProducerRecord<>("t", "${value}")).get();`;

@@ -73,8 +73,10 @@ impl Failure {
             call.or(concerned).or_else(|| steps.iter().rev().filter(|it| it.concerns(item)).find_map(Step::call));
         let is_named = matches!(problem, Problem::Unmet(Unmet::Requirement { item: named, .. }) if item == Some(named));
         let mut causes: Vec<_> = trial.points.iter().map(|point| cause(point, item, is_named)).collect();
-        if let [first, second] = causes.as_mut_slice() {
-            *second = if first == second { message!("check-again") } else { message!("check-later", cause = *second) };
+        if let ([first, second], Some(point)) = (causes.as_mut_slice(), last_fault) {
+            // The first cause may name another item, so "it" would be ambiguous.
+            let later = message!("check-later", cause = cause(point, item, false));
+            *second = if first == second { message!("check-again") } else { later };
         } else if causes.is_empty() {
             causes.push(match repeated {
                 Some((step, count)) => message!("check-repeats", step = phrase(step, None, false), count),

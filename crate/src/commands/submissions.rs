@@ -5,6 +5,7 @@ use serde::Deserialize;
 use crate::experiment::reader::normalize;
 use crate::java::{OtherListings, Outline, Source};
 use crate::message::{Message, message};
+use crate::sorting::SharedSort;
 
 /// A path of the command line, or an entry below one.
 #[derive(Deserialize)]
@@ -49,8 +50,8 @@ struct JavaFile<'a> {
     /// Its folder, without the folders of its package.
     root: Vec<&'a str>,
     is_program: bool,
-    /// Other files may use its classes. A program may be another student's, so it must be named after its class for that.
-    offers_classes: bool,
+    is_named_after_class: bool,
+    package: Option<String>,
 }
 
 impl JavaFile<'_> {
@@ -63,8 +64,14 @@ impl JavaFile<'_> {
         let package = Vec::from_iter(outline.package.iter().flat_map(|package| package.split('.')));
         root.truncate(root.strip_suffix(&package[..]).unwrap_or(&root).len());
         let is_program = outline.is_fragment() || outline.main_class().is_some();
-        let offers_classes = !is_program || outline.classes().any(|class| Some(class) == stem);
-        Some(JavaFile { source: Source::new(path.clone(), &text, ""), root, is_program, offers_classes })
+        let is_named_after_class = outline.classes().any(|class| Some(class) == stem);
+        Some(JavaFile {
+            source: Source::new(path.clone(), &text, ""),
+            root,
+            is_program,
+            is_named_after_class,
+            package: outline.package.clone(),
+        })
     }
 }
 
@@ -72,8 +79,16 @@ impl JavaFile<'_> {
 pub(super) fn answers(submissions: &[Submission]) -> Vec<Answer<'_>> {
     let files = Vec::from_iter(submissions.iter().map(JavaFile::of));
     let with_classes = |own: &JavaFile<'_>| {
-        let others = files.iter().flatten().filter(|it| own.is_program && it.offers_classes && it.root == own.root);
-        OtherListings::new(&Vec::from_iter(others.map(|it| it.source.clone()))).with_dependencies(&own.source)
+        // Another program may be another student's, so it lends its class only as it would for javac.
+        let offers_classes = |it: &&JavaFile<'_>| it.root == own.root && (!it.is_program || it.is_named_after_class);
+        let mut others = Vec::from_iter(files.iter().flatten().filter(|it| own.is_program && offers_classes(it)));
+        // The first of several classes with one name is taken.
+        let outline = Outline::of_text(&own.source.text);
+        others.shared_sort_by_key(|it| {
+            let is_imported = it.package.as_ref().is_some_and(|package| outline.imports_from(package));
+            (!is_imported, it.package != own.package, !it.is_named_after_class)
+        });
+        OtherListings::new(&Vec::from_iter(others.iter().map(|it| it.source.clone()))).with_dependencies(&own.source)
     };
     let sources = Vec::from_iter(files.iter().map(|file| file.as_ref().map(with_classes).unwrap_or_default()));
     let is_used = |path: &str| sources.iter().flat_map(|all| all.iter().skip(1)).any(|used| used.name == path);

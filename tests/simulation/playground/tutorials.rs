@@ -139,7 +139,7 @@ fn a_correction_names_the_flag_that_it_leaves_out() {
     let mut playground = Playground::open("playground");
     playground.run("kafka-topics --zookeeper zk:2181 --describe --partitions 1");
     let hints = playground.lines(0, Hint);
-    assert!(hints.iter().any(|hint| hint.contains("leaves out `--partitions`")), "{hints:?}");
+    assert!(hints.iter().any(|hint| hint.contains("`--partitions` cannot be used here")), "{hints:?}");
 }
 
 #[test]

@@ -73,6 +73,7 @@ export async function shellJob(run: LiveRun, commands: string, language: Languag
         hasReceived: last.some(({ kind }) => kind === "stdout"),
         error: printed.find(({ text }) => TOOL_ERROR.test(text))?.text,
         problems: isIncomplete ? [text.needsInput] : hasFailed ? [text.commandFailed, ...hints] : [],
+        notes: hasFailed ? [] : hints,
       };
     },
   };

@@ -233,6 +233,7 @@ impl Trial {
     fn check_limits(&self) -> Status {
         let programs = self.lab.programs();
         let stopped = self.trace.owners().find_map(|owner| match programs.lifecycle(owner) {
+            Lifecycle { ending: Some(Ending::Stopped { why, at: None }), .. } => Some(why.clone()),
             Lifecycle { ending: Some(Ending::Stopped { .. }), .. } => programs.failure(owner),
             lifecycle => lifecycle.busy_notice.map(|_| message!("check-busy")),
         });

@@ -202,6 +202,14 @@ impl<'a> Outline<'a> {
         self.declares(name) && ["class", "interface", "enum", "record"].iter().any(|keyword| self.has(&[keyword, name]))
     }
 
+    /// Whether it imports a class of this package, or all of them.
+    pub fn imports_from(&self, package: &str) -> bool {
+        self.imports.iter().any(|import| {
+            let parts = import.path.iter().map(|part| &**part);
+            parts.take_while(|part| !part.starts_with(char::is_uppercase)).eq(package.split('.'))
+        })
+    }
+
     /// Whether it uses a name that it does not declare.
     pub fn needs(&self, name: &str) -> bool {
         self.mentioned.contains(&name) && !self.declares(name)
