@@ -89,7 +89,9 @@ export class Exercise {
       this.#stated = undefined;
       if (!failure) return undefined;
       await this.#programs.load(program, text, failure.actions, run.state.position.us);
-      const { actions } = origin ?? link;
+      // After a reload, the saved work may be a failure of the reader's own program.
+      const programAction = run.session.programActions(program, text).at(-1) ?? "";
+      const { actions } = origin?.failure !== false && origin?.actions.includes(programAction) ? origin : link;
       if (JSON.stringify(actions) !== JSON.stringify(run.session.linkActions())) this.replacedActions = actions;
       return this.#journal;
     });
