@@ -156,7 +156,7 @@ fn a_zookeeper_mode_directory_is_rejected_and_left_unchanged() {
 
 #[test]
 fn a_group_config_on_the_share_consumer_points_to_the_configs_tool() {
-    let line = "console-share-consumer --bootstrap-server 127.0.0.1:1 --topic t \
+    let line = "console-share-consumer --bootstrap-server 127.0.0.1:1 --topic t --max-messages 0 \
                 --command-property share.auto.offset.reset=earliest";
     let error = stderr(&steplog(&line.split(' ').collect::<Vec<_>>()));
     assert!(error.contains("is a group config. Use kafka-configs"), "{error}");

@@ -4,6 +4,7 @@ use super::ToolKind;
 use super::console::{Console, Invocation, Properties, Step};
 use crate::client::config::KnownKey;
 use crate::client::{AdminConfig, ConsumerSettings, ProducerSettings};
+use crate::config::GROUP_KEYS;
 use crate::message::message;
 use crate::spelling::nearest_within;
 
@@ -41,6 +42,9 @@ impl Invocation {
             let nearest = nearest_within(name, kind.client_keys().iter().map(|key| key.name), 2);
             if nearest != Some(name) {
                 console.hint(message!("tool-ignored-pair", name).suggesting(name, nearest));
+                if GROUP_KEYS.find(name).is_some() {
+                    console.hint(message!("tool-group-config", key = name));
+                }
             }
         }
         let Some(file) = self.properties(&FILE_FLAGS, &[]).ok().filter(|file| !file.is_empty()) else { return };

@@ -6,8 +6,6 @@ use super::arguments::{
 };
 use super::{ConsoleConsumer, SHARE_LOGGER, UNKNOWN_ERROR};
 use crate::client::{Client, ConfigError, ShareConsumerSettings};
-use crate::config::GROUP_KEYS;
-use crate::message::message;
 use crate::node::{AcknowledgeType, Command, SubscribeTo};
 use crate::tools::console::{Console, Invocation, Step, Stop};
 use crate::tools::embedded::Embedded;
@@ -62,9 +60,6 @@ pub fn start(invocation: &Invocation, console: &mut Console) -> Step<ConsoleCons
             ConfigError::Thrown(exception) => {
                 console.log("ERROR", SHARE_LOGGER, UNKNOWN_ERROR);
                 Stop::Throw(exception)
-            }
-            ConfigError::UnknownKey { key, .. } if GROUP_KEYS.find(&key).is_some() => {
-                Stop::Error(message!("tool-group-config", key))
             }
             error => Stop::from(error),
         })?;
