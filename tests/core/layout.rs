@@ -15,7 +15,10 @@ const PARTS: &[(&str, &str)] = &[
         "inspect log_sizes files format expressions scene step_action step_frame narration scope sequence why flow \
          record_table java_editor",
     ),
-    ("commands", "output table topic_option file_text explanation report grade java_run search listing new_lesson"),
+    (
+        "commands",
+        "output table topic_option file_text explanation report java_run submissions grade search listing new_lesson",
+    ),
 ];
 
 pub fn files(path: PathBuf, extension: &str) -> Vec<PathBuf> {

@@ -58,7 +58,7 @@ fn an_exercise_that_could_not_be_solved_is_refused() {
     assert_refused(
         "task =",
         "faults = §[\"failover\"]\ntask =",
-        "`failover` needs a first [[topic]] with at least two replicas",
+        "`failover` needs a [[topic]] with at least two replicas",
     );
     let endless = FILE.replace("send(orders, a)", "repeat forever every 1 s:\\n  send(orders, a)");
     assert_mistake(
