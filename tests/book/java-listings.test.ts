@@ -38,6 +38,14 @@ const RESULTS: Record<string, RegExp | number> = {
   "unique-key": /^e1 saved\ne2 saved\ne1 ignored$/,
 };
 
+const MODELLED_TIME = "The time that sends take is modelled. It shows which setting is faster, not how fast Kafka is.";
+/** The other listings have none. The last two read the clock. */
+const NOTES: Record<string, string[]> = {
+  "process-first": ["None of the lab's facts applies to these knob values."],
+  retries: [MODELLED_TIME],
+  outage: [MODELLED_TIME],
+};
+
 const listingsIn = (language: "en" | "zh"): Sample[] => samples(language).filter(({ kind }) => kind === "java");
 const listings = listingsIn("en");
 
@@ -64,7 +72,7 @@ for (const listing of listings)
     const index = listings.filter(({ page }) => page === listing.page).indexOf(listing);
     const ofPage = blocks.filter(({ file, language }) => language === "java" && file.endsWith(`${listing.page}.md`));
     const { status, notes, output, sent } = ofPage[index] ?? assert.fail();
-    const ownNotes = listing.lab === "process-first" ? ["None of the lab's facts applies to these knob values."] : [];
+    const ownNotes = NOTES[listing.lab ?? ""] ?? [];
     assert.deepEqual([status, notes.filter((note) => !note.startsWith("It failed, as marked"))], ["passed", ownNotes]);
     const [printed, expected] = [output.join("\n"), RESULTS[listing.lab ?? ""]];
     if (expected instanceof RegExp) assert.match(printed, expected);
