@@ -59,7 +59,7 @@ const zh: typeof en = {
   notName: (path) => `experiment="${path}" 不是内置实验的名称。文件请用 src 指定`,
   outsideProject: (path, root) =>
     `${path} 指向项目（${root}）之外。请把文件复制到项目内，或在同时包含两者的目录中运行 \`git init\``,
-  hiddenFile: (path) => `${path} 是隐藏文件，或指向隐藏文件的链接。如果要提供给读者，请重命名`,
+  hiddenFile: (path) => `${path} 是隐藏文件，或指向隐藏文件的链接。如果要发布它，请重命名`,
   notLab: (path) => `${path} 不是实验文件。如果它本应是实验文件，可用 \`steplog run ${path}\` 查看错误`,
   notImage: (path) => `${path} 不是 PNG、JPEG、GIF、WebP 或 SVG 图片`,
   embedded: (path) => `已嵌入 ${path}`,
