@@ -4,6 +4,7 @@
 import type { TemplateResult } from "lit";
 import { isTemplateResult } from "lit/directive-helpers.js";
 
+import { sum } from "../basics/sum.js";
 import { columnsOf } from "../views/cluster/labels.js";
 
 /** What a value of a template is. Other attributes than the height take no room. */
@@ -37,8 +38,6 @@ function kindOf({ strings }: TemplateResult): Kind {
   kinds.set(strings, kind);
   return kind;
 }
-
-const sum = (sizes: number[]): number => sizes.reduce((total, size) => total + size, 0);
 
 /** By a part's path in the templates, which is the same in all pictures of a lesson. */
 function partsOf(picture: TemplateResult): Map<string, Row[]> {

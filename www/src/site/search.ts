@@ -2,6 +2,7 @@
 // each query, and Chinese then needs no dictionary.
 
 import { escapeRegExp } from "../basics/escape-regexp.js";
+import { sum } from "../basics/sum.js";
 
 export interface SearchDocument {
   /** An experiment's name, or a URL within the book. */
@@ -146,8 +147,6 @@ export class Search {
     return words.length > 0 ? words : [run];
   }
 }
-
-const sum = (values: number[]): number => values.reduce((a, b) => a + b, 0);
 
 /** Whether a title or keyword has all terms, in any order, and no other word. */
 function consistsOf(name: string, terms: RegExp[]): boolean {

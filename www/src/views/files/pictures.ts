@@ -2,6 +2,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
+import { sum } from "../../basics/sum.js";
 import type { BatchInfo, Directory, FileInfo, Lookup, ReplicaDirectory } from "../../engine/index.js";
 import type { FilesMessages } from "../../messages/files.js";
 import { fileSize, isSegment, type Context, type Mode } from "./context.js";
@@ -14,8 +15,8 @@ export function segmentsPicture(context: Context, position: number, replica?: Re
   const { truncatedBytes = 0, limits } = replica ?? {};
   const { files, text } = context;
   const segments = files.filter(isSegment);
-  const sum = (of: (file: FileInfo) => number): number => segments.reduce((total, file) => total + of(file), 0);
-  const [size, unflushed] = [fileSize(sum(({ size }) => size)), sum(({ size, flushed }) => size - flushed)];
+  const size = fileSize(sum(segments.map(({ size }) => size)));
+  const unflushed = sum(segments.map(({ size, flushed }) => size - flushed));
   let sentence = text.summary(segments.length, size);
   if (unflushed > 0) sentence = text.summaryUnflushed(segments.length, size, fileSize(unflushed));
   // Compaction also leaves .deleted files, but those repeat offsets that the log still has.

@@ -5,6 +5,7 @@ import { property, state } from "lit/decorators.js";
 import { repeat } from "lit/directives/repeat.js";
 
 import { grouped } from "../../basics/format.js";
+import { sum } from "../../basics/sum.js";
 import { customElement } from "../../dom/custom-element.js";
 import { shortName } from "../../dom/short-name.js";
 import { shared } from "../../dom/theme.js";
@@ -30,8 +31,6 @@ interface NodeContent {
   /** Beside its name. */
   lag?: unknown;
 }
-
-const sum = (values: number[]): number => values.reduce((total, value) => total + value, 0);
 
 @customElement("step-flow")
 export class StepFlow extends LitElement {
