@@ -102,6 +102,10 @@ test("the reader's code survives a reload, passes, and is in its link", async ({
   await expect(verdict(lab)).toContainText(/Solved\. Passed \d+ runs: 2 without faults, \d+ with a crash.*no proof/);
   await expect(lab.element.locator(".faults")).toContainText("✓ crash");
   await expect(lab.element.getByRole("link", { name: "Next exercise" })).toHaveAttribute("href", /=bill-once$/);
+  await replaceText(editor(lab), "int x = 1;");
+  await expect(verdict(lab)).toContainText("before you edited it");
+  await replaceText(editor(lab), CURE);
+  await expect(verdict(lab)).toContainText("Solved");
   await page.reload();
   await expect(editor(lab)).toHaveText(CURE);
 

@@ -24,12 +24,13 @@ export function verdictView(exercise: Exercise, editing: Editing, language: Lang
     return html`<div class="verdict">
       <progress aria-label=${text.checking} value=${progress.runs} max=${progress.total}></progress>
       ${progress.runs > 0 ? text.progress(progress.runs + 1, progress.total) : text.checking}
+      ${view.faults.length > 0 && progress.survived.length >= view.faults.length ? html`<span>${text.furtherRuns}</span>` : nothing}
     </div>`;
   if (!result) return nothing;
   const { failure, summary } = result.verdict;
   const isEdited = result.text !== editing.text;
   if (!failure) {
-    if (isEdited) return nothing;
+    if (isEdited) return html`<div class="verdict other">${text.passedBeforeEdit}</div>`;
     if (!showsResult)
       return html`<div class="verdict other">
         ${editing.runText === result.text ? text.passedOtherRuns : text.passedOtherCode}
