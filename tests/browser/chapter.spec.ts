@@ -115,6 +115,22 @@ test("the picture below a block grows until no card is cut off", async ({ host, 
   expect((await page.locator("step-stage").boundingBox())?.height).toBeGreaterThan(264);
 });
 
+test("after a reload, a block that fails on a playground's saved work says so, and starts over", async ({
+  host,
+  page,
+}) => {
+  const playground = '<step-lab mode="playground" experiment="playground-single"></step-lab>';
+  await host.open(chapter(pre(tool("topics", "--create --topic t"), "sh"), playground));
+  const block = nth(page, 0);
+  await button(block, "Run").click();
+  await expect(block.getByRole("log")).toContainText("Created topic t.");
+  await page.reload();
+  await button(block, "Run").click();
+  await expect(block.locator(".remark")).toContainText("kept your earlier actions");
+  await button(block, "Start over and run the earlier blocks").click();
+  await expect(block.getByRole("log")).toContainText("Created topic t.");
+});
+
 test("a console consumer that has run too early starts over", async ({ host, page }) => {
   await host.open(chapter(FILL, pre(tool("console-consumer", "--topic t --from-beginning"), "sh")));
   await button(nth(page, 1), "Run").click();

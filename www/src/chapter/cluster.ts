@@ -31,6 +31,8 @@ export class Cluster {
   readonly kind: ClusterKind;
   /** The `<pre>` of each block and set-up, in the order in which they have started. */
   readonly history: Tag[] = [];
+  /** Whether a playground had actions before its first block, such as those of its saved work. */
+  readonly hasEarlierActions: boolean;
   /** The oldest first. */
   #jobs: Job[] = [];
   /** Those that are in the middle of an action. */
@@ -45,6 +47,7 @@ export class Cluster {
   constructor(run: LiveRun, kind: ClusterKind) {
     this.run = run;
     this.kind = kind;
+    this.hasEarlierActions = kind === "shown" && run.journal.length > 0;
   }
 
   get running(): Job[] {

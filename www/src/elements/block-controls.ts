@@ -265,10 +265,10 @@ export abstract class BlockControls extends LitElement {
     const { text } = this;
     const { problems, hasOtherOutput, caveats } = verdict;
     const failsAnyway = isRefused(run.plan) && textOf(run.job.block) === run.job.block.text;
-    const mayNeedEarlier =
-      !run.wasInOrder && !failsAnyway && (problems.length > 0 || hasOtherOutput || caveats.includes("noData"));
+    const isUnexpected = !failsAnyway && (problems.length > 0 || hasOtherOutput || caveats.includes("noData"));
+    const cause = run.cluster.hasEarlierActions ? text.earlierActions : !run.wasInOrder && text.outOfOrder;
     return html`${remarksView(run, verdict, languageOf(this))}
-    ${mayNeedEarlier ? html`<p class="remark">${text.outOfOrder} ${this.button(text.runEarlier, this.#runEarlier)}</p>` : nothing}`;
+    ${isUnexpected && cause ? html`<p class="remark">${cause} ${this.button(text.runEarlier, this.#runEarlier)}</p>` : nothing}`;
   }
 
   protected override updated(): void {
