@@ -1,4 +1,4 @@
-// The results as a Markdown table, as README.md shows them.
+// The results as a Markdown table.
 
 export interface Row {
   what: string;

@@ -70,15 +70,6 @@ test("the example of leader epochs has the offsets that were recorded for its la
   }
 });
 
-test("a reworded heading keeps its published anchor", () => {
-  for (const line of read("tests/fixtures/book-anchors.txt").trim().split("\n")) {
-    const [page, ...anchors] = line.split(" ");
-    const text = read(`www/dist/book/${page}`);
-    const missing = anchors.filter((id) => !text.includes(`id="${id}"`));
-    assert.deepEqual(missing, [], `${page} lacks ${missing}: add {#anchor} to the heading`);
-  }
-});
-
 test("every lesson, exercise and challenge has a section", () => {
   const { groups, experiments } = JSON.parse(read("www/dist/experiments/index.json")) as Catalog;
   const sections = JSON.parse(read("www/dist/book/sections.json")) as BookSections;

@@ -37,7 +37,7 @@ test.describe("without script", () => {
       await page.goto(`/book/${language}/running.html`);
       await page.locator("main").getByRole("link", { name: "Node", exact: true }).click();
       await expect(page).toHaveURL(/manual\/en\/test\/your-tests\.html#node$/);
-      for (const code of ["cluster.kill(leader)", "steplog::testing::Cluster", "def test_", "void failover()"])
+      for (const code of ["await cluster.kill(", "steplog::testing::Cluster", "def test_", "void failover()"])
         await expect(page.locator("main pre", { hasText: code })).toHaveCount(1);
     });
 

@@ -17,10 +17,13 @@ test("under a sub-path, the landing page and the book lead to the manual, which 
     await link(page.getByRole("banner"), "Manual").click();
     await expect(page).toHaveURL(`${site}manual/en/index.html`);
   }
-  const parts = ["Learn", "Embed", "Test an application", "Run a broker", "Reference", "Internals"];
+  const parts = [
+    ...["Start", "Learn", "Write a chapter", "Test an application", "Run a broker"],
+    ...["Reference for authors", "Reference for commands and APIs", "Differences from Kafka", "Internals"],
+  ];
   await expect(page.locator("#contents > p")).toHaveText(["steplog manual", ...parts]);
-  await link(page.locator("main"), "Export").click();
-  await expect(page.locator("#contents [aria-current]")).toHaveText("Export");
+  await link(page.locator("main"), "Export pictures").click();
+  await expect(page.locator("#contents [aria-current]")).toHaveText("Export pictures");
   await page.locator("[rel=next]").click();
   await expect(page).toHaveURL(`${site}manual/en/test/your-tests.html`);
 });
@@ -32,9 +35,24 @@ test("the language switch keeps a translated page, and the Chinese contents lead
   await link(page.getByRole("banner"), "中文").click();
   await expect(page).toHaveURL("/manual/zh/embed/embedding.html");
   await link(page.locator("#contents"), "存储").click();
-  await expect(page).toHaveURL("/manual/en/run/storage.html");
+  await expect(page).toHaveURL("/manual/en/reference/storage.html");
   await link(page.getByRole("banner"), "中文").click();
   await expect(page).toHaveURL("/manual/zh/index.html");
+});
+
+test("under a sub-path, a link to a moved page or section leads to its new place", async ({ page, host }) => {
+  const site = host.origin + SITE;
+  for (const [from, to] of [
+    ["manual/en/learn/console.html", "manual/en/reference/console.html"],
+    ["manual/en/reference/npm.html#imports", "manual/en/reference/javascript.html#imports"],
+    ["manual/zh/embed/embedding.html#事件", "manual/zh/reference/elements.html#事件"],
+    ["book/en/running.html#rust", "manual/en/test/your-tests.html#rust"],
+    ["manual/en/test/sweep.html#faults", "manual/en/test/sweep.html#faults"],
+  ] as const) {
+    await page.goto(site + from, { waitUntil: "commit" });
+    await expect(page).toHaveURL(encodeURI(site + to));
+    await expect(page.locator(to.includes("#") ? ":target" : "h1")).toBeInViewport();
+  }
 });
 
 test("an example's page has its files unchanged, in colour", async ({ page }) => {
@@ -65,7 +83,13 @@ for (const [language, query, found] of [
   });
 
 test("on a phone, the headers and pages fit, and the contents lead to a section", async ({ page }) => {
-  for (const path of ["", "book/en/glossary.html", "manual/zh/index.html", "manual/en/reference/experiments.html"]) {
+  for (const path of [
+    "",
+    "book/en/glossary.html",
+    "manual/zh/index.html",
+    "manual/en/learn/lessons.html",
+    "manual/en/reference/experiments.html",
+  ]) {
     await page.goto(`/${path}`);
     for (const width of [625, 440, 410, 375, 320]) {
       await page.setViewportSize({ width, height: 740 });

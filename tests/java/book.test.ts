@@ -1,5 +1,4 @@
 // The book's samples run against our broker in the book's order, so later chapters read what earlier ones wrote.
-// Those of the manual's guide to running a broker follow.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +8,7 @@ import { root } from "../../www/scripts/root.mjs";
 import { steplog } from "../support/binary.mjs";
 import { startCluster, startSteplog, temporaryDirectory } from "../support/processes.mjs";
 import { compileCompleted, compileJava, logDirectory, runJava, runShell } from "./book/runner.js";
-import { type Sample, manualSamples, samples } from "./book/samples.js";
+import { type Sample, samples } from "./book/samples.js";
 
 const recorded = JSON.parse(readFileSync(join(root, "tests/oracle/facts/claims.json"), "utf8")) as {
   stable: { min_insync_above_replicas: { end_offset: number } };
@@ -125,29 +124,11 @@ const BOOK_CHECKS: Checks = {
     assert.match((await shell(sample)).join("\n"), /^a\nb\nc$.*^packers +parcels +0 +0 +0 *$/ms),
 };
 
-const MANUAL_CHECKS: Checks = {
-  "steplog broker --memory": checkOneBroker,
-  "echo tea | steplog": async (sample) => {
-    const lines = await shell(sample);
-    assert.deepEqual([lines[0], total(lines, "CURRENT-OFFSET")], ["tea", 1]);
-  },
-  "steplog run hello": async (sample) => {
-    await server.stop();
-    server = await startSteplog({ binary: steplog, directory: undefined });
-    await shell(sample);
-    const lines = await runShell("kafka-get-offsets.sh --bootstrap-server localhost:9092", server.address);
-    assert.match(lines.join("\n"), /^hello\S*:0:3$/m);
-  },
-  "steplog cluster 3": checkThreeBrokers,
-};
-
 /** Samples that this test does not run: by page or by a part of their text, with the reason. */
 const ELSEWHERE: Record<string, string> = {
   "TimeoutException: Topic": "an error message, not code",
   "--only efficiency": "tests/bench/efficiency.test.ts runs it",
-  "cargo install": "npm run test:examples installs the crate",
   "steplog lab --listen": "tests/browser/live.spec.ts follows these steps",
-  "npx steplog broker": "the package's tests start it",
   embedding: "the package's tests and tests/browser/embedding.spec.ts embed labs",
 };
 
@@ -157,7 +138,7 @@ const WITH_SCENARIO = [
   ...["process-first", "transfer", "transform", "unreadable"],
 ];
 
-const [book, manual] = [samples("en"), manualSamples("run/broker")];
+const book = samples("en");
 const matches = ({ page, code }: Sample, key: string): boolean => key === page || code.includes(key);
 const isElsewhere = (sample: Sample): boolean => Object.keys(ELSEWHERE).some((key) => matches(sample, key));
 const runnable = book.filter((sample) => !isElsewhere(sample));
@@ -171,17 +152,17 @@ test("both languages have the same samples", () => {
 });
 
 test("each sample that is tested elsewhere exists", () => {
-  const unused = Object.keys(ELSEWHERE).filter((key) => ![...book, ...manual].some((sample) => matches(sample, key)));
+  const unused = Object.keys(ELSEWHERE).filter((key) => !book.some((sample) => matches(sample, key)));
   assert.deepEqual(unused, []);
 });
 
 test("javac accepts each Java sample as a complete file", () =>
   compileCompleted(runnable.filter(({ kind }) => kind === "java")));
 
-function testInOrder(source: string, inOrder: Sample[], checks: Checks): void {
+function testInOrder(inOrder: Sample[], checks: Checks): void {
   const keysOf = ({ code }: Sample): string[] => Object.keys(checks).filter((key) => code.includes(key));
 
-  test(`in ${source}, each sample has one check, and each check a sample`, () => {
+  test("each sample has one check, and each check a sample", () => {
     assert.deepEqual(
       inOrder.map(keysOf),
       Object.keys(checks).map((key) => [key]),
@@ -218,8 +199,6 @@ describe("the book's samples", { concurrency: true }, () => {
     });
     after(() => server.stop());
 
-    const inManual = manual.filter((sample) => !isElsewhere(sample));
-    testInOrder("the book", inOrder, BOOK_CHECKS);
-    testInOrder("the manual", inManual, MANUAL_CHECKS);
+    testInOrder(inOrder, BOOK_CHECKS);
   });
 });

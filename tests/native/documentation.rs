@@ -45,5 +45,5 @@ fn the_list_of_java_classes_is_current() {
 
 #[test]
 fn the_configuration_examples_run() {
-    assert!(run_examples(include_str!("../../docs/run/configuration.md")) >= 4);
+    assert!(run_examples(include_str!("../../docs/reference/configuration.md")) >= 4);
 }

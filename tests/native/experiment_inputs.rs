@@ -160,10 +160,12 @@ fn a_fact_over_indistinguishable_records_has_no_value_and_says_why() {
 
 #[test]
 fn the_examples_of_the_reference_run() {
-    let examples =
-        concat!(include_str!("../../docs/reference/experiments.md"), include_str!("../../docs/reference/faults.md"))
-            .split("```toml\n")
-            .skip(1);
+    let pages = concat!(
+        include_str!("../../docs/reference/experiments.md"),
+        include_str!("../../docs/reference/faults.md"),
+        include_str!("../../docs/reference/scripts.md"),
+    );
+    let examples = pages.split("```toml\n").skip(1);
     let examples: Vec<&str> = examples.map(|rest| rest.split("```").next().unwrap()).collect();
     assert!(examples.len() >= 5);
     for example in examples {

@@ -1,5 +1,5 @@
 // A frame-aware proxy between Kafka's client and broker, for recording the effect of frame faults on Kafka itself:
-// hold, cut before, cut after and send again, as defined in docs/reference/experiments.md. It also cuts a client's link.
+// hold, cut before, cut after and send again, as defined in docs/reference/faults.md. It also cuts a client's link.
 import { connect, createServer } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 

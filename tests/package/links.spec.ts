@@ -1,8 +1,9 @@
 // No link, anchor or image is dead in the site, the installed package or the repository.
-import { copyFileSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
 
 import { urlInSite } from "../../www/scripts/manual/urls.ts";
+import { readRedirects } from "../../www/scripts/redirects.ts";
 import { root } from "../../www/scripts/root.mjs";
 import { expect, test } from "./fixtures.ts";
 import { Tree } from "./links.ts";
@@ -25,6 +26,27 @@ test("the site has no dead link", () => {
   const site = new Tree(SITE);
   for (const pages of [/^(?!steplog\.)[^/]+\.html$/, /^book\/.*\.html$/, /^manual\/.*\.html$/])
     expect.soft(site.deadLinks(pages)).toEqual([]);
+});
+
+test("every published page and anchor exists, or is redirected to one that does", () => {
+  const [site, redirects] = [new Tree(SITE), readRedirects()];
+  const exists = (url: string): boolean => site.resolves("index.html", url);
+  const lines = readFileSync(join(root, "tests/fixtures/published-urls.txt"), "utf8").trim().split("\n");
+  const missing = lines.flatMap((line) => {
+    const [page = "", ...anchors] = line.split(" ");
+    const targets = redirects[page] ?? {};
+    // The first anchor is the page's title.
+    const isRedirected = (anchor: string): boolean => anchor in targets || (anchor === anchors[0] && "" in targets);
+    return anchors.flatMap((anchor) =>
+      exists(`${page}#${anchor}`) || isRedirected(anchor) ? [] : `${page}#${anchor}`,
+    );
+  });
+  expect(missing, "add them to www/scripts/redirects.toml").toEqual([]);
+  for (const [page, targets] of Object.entries(redirects))
+    for (const [anchor, target] of Object.entries(targets)) {
+      expect.soft(exists(target), target).toBe(true);
+      if (anchor) expect.soft(exists(`${page}#${anchor}`), `${page}#${anchor} exists and is redirected`).toBe(false);
+    }
 });
 
 test("the single file links to no other file", () => {
@@ -70,6 +92,19 @@ test("each page of the manual is in both tables of contents, with the anchors th
     const translation = page.replace("docs/", "docs/zh/");
     expect.soft(listedIn("docs/zh")).toContain(pages.includes(translation) ? translation : page);
   }
+});
+
+test("every page for authors has a translation, with the same sections and examples", async () => {
+  const sources = await repository();
+  const contents = readFileSync(join(root, "docs/README.md"), "utf8").split(/^## /m);
+  const parts = contents.filter((part) => /^(Start|Learn|Write a chapter|Reference for authors)\n/.test(part));
+  expect(parts).toHaveLength(4);
+  const outline = (file: string) => ({
+    sections: sources.document(file).headings.length,
+    blocks: readFileSync(join(root, file), "utf8").match(/^`{3,}\w+$/gm),
+  });
+  for (const page of parts.join("").match(/(?<=\]\().+\.md/g) ?? [])
+    expect.soft(outline(`docs/zh/${page}`), page).toEqual(outline(`docs/${page}`));
 });
 
 test("the check finds each kind of dead link, and fails if it has nothing to check", () => {

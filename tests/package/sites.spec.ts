@@ -6,8 +6,9 @@ import type { Locator, Page } from "@playwright/test";
 
 import { freePort } from "../support/free-port.ts";
 import { SUB_PATH, expect, expectLessonRuns, expectThreeRecords, printedUrl, test } from "./fixtures.ts";
+import { stepsOf, write } from "./guide.ts";
 import { filesBelow } from "./links.ts";
-import { installExample, npm } from "./project.ts";
+import { installExample, newDirectory, npm, run, tarball } from "./project.ts";
 
 interface Site {
   name: string;
@@ -73,6 +74,21 @@ for (const site of SITES)
       await page.goto("about:blank");
     });
   });
+
+test("the manual's steps for VitePress publish the tutorial's chapter @long", async ({ page, servers }) => {
+  test.slow();
+  const directory = newDirectory();
+  for (const step of ["tutorial", "sites"].flatMap((name) => stepsOf(`docs/embed/${name}.md`)))
+    if (step.kind === "save" || step.kind === "append") write(directory, step);
+  await npm(directory, "install", "--prefix=.", "--prefer-offline", "vitepress@1.6.4", tarball);
+  await run(directory, "sh", "-c", `mkdir -p public && mv crash.toml public && npx vitepress build --base ${SUB_PATH}`);
+
+  await page.goto(`${await servers.serve(join(directory, ".vitepress/dist"))}chapter.html`);
+  const blocks = page.locator("step-command");
+  await expect(blocks).toHaveCount(3);
+  await expectOutput(blocks.first(), "Created topic orders.");
+  await expectOutput(blocks.last(), "payments-0@2 v2");
+});
 
 async function readSite(page: Page, site: Site, url: string): Promise<void> {
   expect(new URL(url).pathname).toBe(SUB_PATH);

@@ -54,7 +54,7 @@ test("a tarball's address is quoted, and any other is a link", () => {
 
 test("the book says how to get steplog in a lab's fallback, and at the first command of its text", () => {
   const code = "<code>steplog run a</code>";
-  const link = '<a href="../../manual/en/reference/npm.html#install">How to get steplog</a>';
+  const link = '<a href="../../manual/en/start/install.html">How to get steplog</a>';
   assert.equal(
     withInstallLinks(`<step-lab>${code}</step-lab><pre>${code}</pre>${code}`, "acks.html", "en"),
     `<step-lab>${code} (${link})</step-lab><pre>${code}</pre>\n<p>${link}</p>${code}`,

@@ -228,7 +228,9 @@ fn the_vocabulary_has_the_keys_of_the_reader_and_is_documented() {
     let pages = [
         include_str!("../../docs/reference/experiments.md"),
         include_str!("../../docs/reference/faults.md"),
-        include_str!("../../docs/embed/writing-lessons.md"),
+        include_str!("../../docs/reference/scripts.md"),
+        include_str!("../../docs/reference/lessons.md"),
+        include_str!("../../docs/reference/exercises.md"),
         include_str!("../../docs/reference/narration.md"),
     ];
     let words = vocabulary.tables.values().flatten().chain(&vocabulary.statements).chain(&vocabulary.functions);

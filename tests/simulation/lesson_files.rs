@@ -6,7 +6,7 @@ use steplog::experiment::expression::Value;
 use steplog::experiment::{Anchor, Expected, Fragment, Lesson, RunMode, Variant};
 use steplog::native::experiment::{self, read_lesson};
 
-/// The complete example in the authors' reference.
+/// The complete example in the guide to lessons.
 fn example() -> &'static str {
     let page = include_str!("../../docs/embed/writing-lessons.md");
     page.split("```toml\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap()

@@ -1,4 +1,4 @@
-// Builds the npm package's files into dist, from the bundled site. docs/reference/npm.md lists them.
+// Builds the npm package's files into dist, from the bundled site.
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { gunzipSync } from "node:zlib";

@@ -15,6 +15,7 @@ import { TOP_PAGES } from "./manual/urls.js";
 import { prerender } from "./prerender.js";
 import { JAVA_SOURCES, writeJavaLibrary } from "./java-library.js";
 import { step } from "./progress.js";
+import { writeRedirects } from "./redirects.js";
 import { root } from "./root.mjs";
 import { indexBook } from "./search.js";
 import { bundleSingleFileScript } from "./single-file.js";
@@ -88,6 +89,7 @@ export function assembleSite({ kind, files }: SiteOptions, beforeBook?: () => Pr
     cpSync(join(root, "book/out"), join(siteDirectory, "book"), { recursive: true });
     if (kind !== "draft") await step("Render the static pictures", () => prerender(siteDirectory));
     await step("Index the book", () => indexBook(siteDirectory));
+    await step("Write the redirects", () => writeRedirects(siteDirectory));
     if (kind === "published") await step("Build the npm package", () => buildPackage(siteDirectory));
   });
 }

@@ -1,4 +1,4 @@
-// Extracts the code blocks of the book's and the manual's Markdown.
+// Extracts the code blocks of the book's Markdown.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -41,7 +41,3 @@ export function samples(language: "en" | "zh"): Sample[] {
   const pages = Array.from(read("SUMMARY").matchAll(/\]\((.+)\.md\)/g), ([, page = ""]) => page);
   return pages.flatMap((page) => samplesIn(page, read(page)));
 }
-
-/** `page` is a path below docs, without its extension. */
-export const manualSamples = (page: string): Sample[] =>
-  samplesIn(page, readFileSync(join(root, "docs", `${page}.md`), "utf8"));

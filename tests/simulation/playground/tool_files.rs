@@ -1,4 +1,4 @@
-//! The files and pipes that tools read. Kafka 4.3.0's tools and kcat 1.7.1 give the same, except as docs/run/tools.md says.
+//! The files and pipes that tools read. Kafka 4.3.0's tools and kcat 1.7.1 give the same, except as docs/reference/tools.md says.
 
 use steplog::experiment::TerminalLineKind::{Hint, Stderr};
 

@@ -1,7 +1,7 @@
 // Says how to get steplog wherever the book shows one of its commands.
 import { posix } from "node:path";
 
-import { INSTALL_PAGE, installMessages } from "../../src/messages/install.js";
+import { installMessages, installPage } from "../../src/messages/install.js";
 import type { Language } from "../../src/messages/language.js";
 import { textContent } from "./html.js";
 
@@ -10,7 +10,7 @@ const LAB_OR_CODE = /<step-lab\b.*?<\/step-lab>|<pre>.*?<\/pre>|<code>.*?<\/code
 
 /** The first command of a page's text gets the link. So does each that a lab shows in its place, as without script. */
 export function withInstallLinks(page: string, url: string, language: Language): string {
-  const target = posix.relative(posix.dirname(`book/${language}/${url}`), INSTALL_PAGE);
+  const target = posix.relative(posix.dirname(`book/${language}/${url}`), installPage(language));
   const link = `<a href="${target}">${installMessages[language].link}</a>`;
   const inline = language === "zh" ? `（${link}）` : ` (${link})`;
   let hasLink = false;

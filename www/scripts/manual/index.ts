@@ -15,6 +15,10 @@ import { TOP_PAGES, linkToManual, urlInSite } from "./urls.js";
 
 export async function renderManual(site: string): Promise<void> {
   const [assets, texts] = await Promise.all([bundleAssets(join(site, "manual")), renderTexts(readSources())]);
+  for (const file of filesInDocs()) {
+    const url = urlInSite(file);
+    if (url && !file.endsWith(".md")) cpSync(join(root, file), join(site, url));
+  }
   for (const language of ["en", "zh"] as const) {
     const directory = join(site, "manual", language);
     const { parts, pages, searched } = arrange(texts, language);
@@ -32,10 +36,14 @@ interface Source {
   markdown: string;
 }
 
-function readSources(): Source[] {
-  const docs = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
-    .filter((file) => file.endsWith(".md"))
+/** The pages and their pictures, relative to the repository. */
+const filesInDocs = (): string[] =>
+  readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
+    .filter((file) => /\.(md|webp|gif)$/.test(file))
     .map((file) => posix.join("docs", ...file.split(sep)));
+
+function readSources(): Source[] {
+  const docs = filesInDocs().filter((file) => file.endsWith(".md"));
   const files = [...docs, ...Object.keys(TOP_PAGES)].map(
     (file) => [file, readFileSync(join(root, file), "utf8")] as const,
   );

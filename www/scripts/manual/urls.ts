@@ -23,14 +23,15 @@ export const fileAnchor = (file: string): string => `file-${file.replace(/\.(md|
 export function urlInSite(path: string): string | undefined {
   const [, chinese, page] = /^docs\/(zh\/)?(.+)\.md$/.exec(path) ?? [];
   if (page) return `manual/${chinese ? "zh" : "en"}/${page === "README" ? "index" : page}.html`;
+  if (/^docs\/.+\.(webp|gif)$/.test(path)) return path.replace("docs", "manual");
   const [, example, file = "README.md"] = /^tests\/examples\/([^/]+)(?:\/(.+))?$/.exec(path) ?? [];
   if (example) return `manual/en/examples/${example}.html${file === "README.md" ? "" : `#${fileAnchor(file)}`}`;
   return FIXED[path];
 }
 
-/** Rewrites the links of a text that mdBook has rendered from `source`, for its place at `url` in the site. */
+/** Rewrites the links and images of a text that mdBook has rendered from `source`, for its place at `url` in the site. */
 export function linkToManual(html: string, { source, url }: { source: string; url: string }): string {
-  return html.replace(/(?<=<a href=")[^"#:]+(?=["#])/g, (href) => {
+  return html.replace(/(?<=<a href="|<img src=")[^"#:]+(?=["#])/g, (href) => {
     const path = posix.join(posix.dirname(source), href.replace(/\.html$/, ".md").replace(/\/$/, ""));
     const target = urlInSite(path);
     return target ? posix.relative(posix.dirname(url), target) : href;

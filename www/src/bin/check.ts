@@ -9,7 +9,7 @@ export const check: Command = {
   1  a block, a lab or a link failed, or a marked output differs
   2  the command line or a chapter's markup is invalid, or there is nothing to check
   3  with --real: the native package is missing, or a block runs only in the simulator
-docs/embed/check.md says what fails, and docs/embed/real.md what --real does.`,
+docs/reference/chapters.md says what fails, and docs/embed/real.md what --real does.`,
 
   async execute(args) {
     const { values, positionals } = parse("check", args);

@@ -94,7 +94,7 @@ function storyboardOf({ compiled, toml }: Experiment, { name, stepCount }: Lesso
   return storyboardFile(compiled, { version, file: comparable(toml) });
 }
 
-/** The parameters of a share link. docs/learn/lessons.md has the format. */
+/** The parameters of a share link. docs/reference/elements.md has the format. */
 function linkOf({ name, seed, knobs, stepCount }: LessonInfo, { toml }: Experiment, step: string | undefined): string {
   const link = new URLSearchParams({ lab: name, v: "3", seed });
   if (knobs.length > 0) link.set("knobs", knobs.map((knob) => `${knob.name}=${knob.value}`).join(","));

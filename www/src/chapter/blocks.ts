@@ -1,5 +1,5 @@
 // A chapter as a list of blocks, each with its set-up, cluster and expected output. A page reads its parts from the DOM,
-// and the command line from Markdown. docs/embed/code-blocks.md has the markup.
+// and the command line from Markdown. docs/reference/chapters.md has the markup.
 
 import { KAFKA_COMMAND } from "../run/kafka-command.js";
 import { ALL_BLOCKS } from "./attributes.js";

@@ -1,4 +1,4 @@
-// How long the runner waits, in seconds of virtual time, and how much may run at once. docs/reference/limits.md lists them.
+// How long the runner waits, in seconds of virtual time, and how much may run at once. docs/reference/lab-limits.md lists them.
 
 /** A consumer is at rest after this. It is longer than a group takes to remove a member that has not left. */
 export const CONSUMER_QUIET_S = 50;

@@ -4,7 +4,7 @@ import { html, type TemplateResult } from "lit";
 
 import { DOWNLOAD, isDownloadAddress } from "../chapter/attributes.js";
 import { siteUrl } from "../engine/assets.js";
-import { INSTALL_PAGE, installMessages } from "../messages/install.js";
+import { installMessages, installPage } from "../messages/install.js";
 import type { Language } from "../messages/language.js";
 
 const writtenAddress = (): string | undefined =>
@@ -27,6 +27,6 @@ export const hasInvalidAddress = (): boolean => writtenAddress() !== undefined &
 /** For a text that only mentions a command. A single file and a bundler's output have no manual. */
 export function howToGetSteplog(language: Language): TemplateResult | string {
   const text = installMessages[language];
-  const url = downloadAddress() ?? (globalThis.steplogFiles ? undefined : siteUrl(INSTALL_PAGE));
+  const url = downloadAddress() ?? (globalThis.steplogFiles ? undefined : siteUrl(installPage(language)));
   return url ? html`<a href=${url.href} target="_blank">${text.link}</a>` : text.askAuthor;
 }

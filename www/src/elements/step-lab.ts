@@ -1,5 +1,5 @@
 // <step-lab>: loads an experiment when it comes into view, and connects it to attributes, events and the keyboard.
-// docs/embed/embedding.md describes its interface.
+// docs/reference/elements.md describes its interface.
 
 import { LitElement, html, render, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";

@@ -1,4 +1,4 @@
-// Share links: an experiment, its seed and knobs, the reader's actions and a position. docs/learn/lessons.md has the format.
+// Share links: an experiment, its seed and knobs, the reader's actions and a position. docs/reference/elements.md has the format.
 // The engine writes and reads the actions.
 
 import { version1LinkTable } from "../engine/assets.js";

@@ -3,7 +3,7 @@
 import type { Language } from "./language.js";
 
 /** Relative to the site. It covers the npm package and the native binary. */
-export const INSTALL_PAGE = "manual/en/reference/npm.html#install";
+export const installPage = (language: Language): string => `manual/${language}/start/install.html`;
 
 const en = {
   link: "How to get steplog",

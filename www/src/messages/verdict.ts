@@ -42,7 +42,7 @@ const en = {
     `The lab's fact “${fact}” is ${value}, but must be ${expected}.`,
   stuck: (seconds: number): string => `It has not ended after ${seconds} s of virtual time, and does nothing.`,
   labStuck: (seconds: number): string =>
-    `The lab has not ended after ${seconds} s of virtual time. Give an endless program \`stop_at\` in the lab's file.`,
+    `The lab has not ended after ${seconds} s of virtual time. Give an endless program \`stop_at\` in the experiment file.`,
   otherOutput: "It printed something other than the block that is marked as its output.",
   didNotFail: "It is marked with data-step-fails, but did not fail.",
   failedAsMarked: (problem: string): string => `It failed, as marked: ${problem}`,

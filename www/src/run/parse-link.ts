@@ -1,4 +1,4 @@
-// Reads a share link. docs/learn/lessons.md has the format.
+// Reads a share link. docs/reference/elements.md has the format.
 
 import type { Tab } from "../engine/index.js";
 import { tabNamed } from "./attributes.js";

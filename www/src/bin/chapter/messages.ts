@@ -70,7 +70,7 @@ const en = {
   summary: (passed: number, compared: number, caveats: string[], failed: number, skipped: number) =>
     `${passed} passed (${[`${compared} with their output compared`, ...caveats].join(", ")}), ${failed} failed, ${skipped} skipped`,
   experimentFirst: (chapter: string) =>
-    `name the lab's file right before ${chapter}. To run all of its blocks, use \`steplog check ${chapter}\``,
+    `name the experiment file right before ${chapter}. To run all of its blocks, use \`steplog check ${chapter}\``,
   noListing: (chapter: string, experiment: string) =>
     `${chapter} has no <step-command as="CLIENT"> for a lab with ${experiment}`,
   severalListings: (place: string, client: string) => `${place}: not run, since ${client} has an earlier listing`,

@@ -1,4 +1,4 @@
-// The verdict on a run, as a pure function of its evidence. docs/test/sweep.md states the rules.
+// The verdict on a run, as a pure function of its evidence. docs/reference/sweep.md states the rules.
 
 import type { Traffic } from "../../../pkg/steplog.js";
 import type { Examination } from "../../cluster/recording.js";

@@ -1,0 +1,48 @@
+// Keeps the published URLs of the book and the manual working on a static host, as redirects.toml lists them.
+import { existsSync, readFileSync } from "node:fs";
+import { join, posix } from "node:path";
+import { build } from "rolldown";
+import { parse } from "smol-toml";
+
+import { escapeAttribute } from "../src/basics/escape-html.js";
+import { root } from "./root.mjs";
+import { writeFile } from "./write-file.js";
+
+/** Below the manual, because the npm package lacks the book. */
+const SCRIPT = "manual/redirect.js";
+
+/** By page and anchor. All URLs are relative to the site. */
+export const readRedirects = (): Record<string, Record<string, string>> =>
+  parse(readFileSync(join(import.meta.dirname, "redirects.toml"), "utf8")) as Record<string, Record<string, string>>;
+
+/** A reader without scripts gets the link. */
+const removedPage = (target: string): string => `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="robots" content="noindex">
+<title>This page has moved</title>
+</head>
+<body><a href="${escapeAttribute(target)}">This page has moved. <span lang="zh">本页已迁移。</span></a></body>
+</html>
+`;
+
+export async function writeRedirects(site: string): Promise<void> {
+  const input = join(root, "www/src/site/book/redirect.ts");
+  await build({ input, output: { file: join(site, SCRIPT), minify: true } });
+  for (const [page, targets] of Object.entries(readRedirects())) {
+    const relative = (url: string): string => posix.relative(posix.dirname(page), url);
+    const table = Object.fromEntries(Object.entries(targets).map(([anchor, url]) => [anchor, relative(url)]));
+    const [file, pageTarget] = [join(site, page), table[""]];
+    if (existsSync(file) === (pageTarget !== undefined))
+      throw new Error(`redirects.toml: ${page} needs the key "" if it has been removed, and only then`);
+    const html = pageTarget === undefined ? readFileSync(file, "utf8") : removedPage(pageTarget);
+    const tags = `<meta name="redirects" content="${escapeAttribute(JSON.stringify(table))}">
+<script type="module" src="${relative(SCRIPT)}"></script>
+`;
+    writeFile(
+      file,
+      html.replace("</head>", (end) => tags + end),
+    );
+  }
+}
