@@ -31,6 +31,8 @@ export async function writeRedirects(site: string): Promise<void> {
   const input = join(root, "www/src/site/book/redirect.ts");
   await build({ input, output: { file: join(site, SCRIPT), minify: true } });
   for (const [page, targets] of Object.entries(readRedirects())) {
+    // A build of the package alone has no book.
+    if (page.startsWith("book/") && !existsSync(join(site, "book"))) continue;
     const relative = (url: string): string => posix.relative(posix.dirname(page), url);
     const table = Object.fromEntries(Object.entries(targets).map(([anchor, url]) => [anchor, relative(url)]));
     const [file, pageTarget] = [join(site, page), table[""]];

@@ -126,6 +126,7 @@ export async function rebuildPackage(): Promise<void> {
   try {
     await step("Bundle the page", () => bundlePage(page));
     await step("Render the manual", () => renderManual(page));
+    await step("Write the redirects", () => writeRedirects(page));
     await step("Build the npm package", () => buildPackage(page));
   } finally {
     rmSync(page, { recursive: true });
