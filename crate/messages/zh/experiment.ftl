@@ -63,7 +63,7 @@ file-reserved-client-name = 名称 `{ $name }` 已留给创建 topic 的客户�
 file-duplicate-client = 已经有客户端 `{ $name }`
 file-empty-client-label = 客户端的 `label` 不能为空
 file-sets-bootstrap-servers = `bootstrap.servers` 由运行模式设置：请删除它，改用 --bootstrap
-file-unknown-fact = 没有名为 `{ $name }` 的 fact
+file-unknown-fact = 没有名为 `{ $name }` 的预期结果
 file-duplicate-run-mode = `{ $mode }` 已经出现在 `places` 或另一个 [[left_out]] 中
 file-rules-off-on-real-nodes = `rules_off` 只能用于 `page` 和 `run` 运行模式：真实节点不能关闭任何规则
 file-run-mode-unlisted = 未在 `places` 中列出
@@ -90,7 +90,7 @@ file-boot-without-restart = `boot_ms` 需要同时设置 `start_at`、`start_aft
 file-nth-is-zero = `nth` 从 1 开始计数
 file-duplicate-response = `send-again` 需要 `direction = "request"`：客户端无法处理重复的响应
 file-not-a-frame-action = 这个操作不适用于请求或响应
-file-duplicate-fact = 已经有名为 `{ $name }` 的 fact：请为每个 fact 设置不同的 `name`
+file-duplicate-fact = 已经有名为 `{ $name }` 的预期结果：请为每个 `[[fact]]` 设置不同的 `name`
 file-a-value-or-range = 一个值，或范围 {"{"} min = …, max = … {"}"}
 file-expected-type = `expected` 是 { $given }，而 `is` 的结果是 { $found }
 file-use-count = 请使用 count(…)

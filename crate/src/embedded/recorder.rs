@@ -1,4 +1,4 @@
-//! Writes a cluster's journal: a header, each input, and from time to time a status. docs/test/live.md has the limits.
+//! Writes a cluster's journal: a header, each input, and from time to time a status. docs/reference/limits.md has the limits.
 
 use serde::{Deserialize, Serialize};
 

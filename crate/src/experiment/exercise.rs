@@ -64,7 +64,7 @@ impl Variant {
     }
 }
 
-/// `docs/embed/exercises.md` says where each is injected.
+/// `docs/reference/exercises.md` says where each is injected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]

@@ -1,6 +1,6 @@
 //! A lesson: an experiment with knobs, compiled once for every combination of knob values, and how each is presented.
 //!
-//! `docs/embed/writing-lessons.md` describes the file. The page fetches [`Lesson::to_bytes`].
+//! `docs/reference/lessons.md` describes the file. The page fetches [`Lesson::to_bytes`].
 
 use std::fmt;
 

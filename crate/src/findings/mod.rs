@@ -1,6 +1,6 @@
 //! What went wrong for the real clients of a cluster: a fold over its events.
 //!
-//! docs/test/findings.md states each rule and its threshold.
+//! docs/reference/findings.md states each rule and its threshold.
 
 mod aborted;
 mod batching;

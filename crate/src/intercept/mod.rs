@@ -1,4 +1,4 @@
-//! Request faults and the request log, for real clients. docs/test/request-faults.md is the reference.
+//! Request faults and the request log, for real clients. docs/reference/request-faults.md is the reference.
 //!
 //! In: the frames of the clients' connections, without their size prefix. Out: the action that the host must apply to
 //! a request, and the logged requests. The embedded cluster and the native proxy are the hosts.

@@ -1,6 +1,6 @@
 //! Typed expressions over the measures of a run: facts, conditions and narration.
 //!
-//! `docs/reference/experiments.md` has the grammar, and `docs/reference/narration.md` the further functions of narration.
+//! `docs/reference/scripts.md` has the grammar, and `docs/reference/narration.md` the further functions of narration.
 //! Something that was not measured has no value, and neither has anything computed from it.
 
 use serde::{Deserialize, Serialize};

@@ -36,6 +36,8 @@ pub(super) fn of_site(site: &Path, uri: &Uri) -> Response {
         Some("wasm") => "application/wasm",
         Some("svg") => "image/svg+xml",
         Some("png") => "image/png",
+        Some("webp") => "image/webp",
+        Some("gif") => "image/gif",
         _ => "application/octet-stream",
     };
     read(&file, content_type)

@@ -1,6 +1,6 @@
 //! Client programs: their compiled form, their parser, and their translation to Java.
 //!
-//! `docs/reference/experiments.md` has the grammar. The enums here gain variants as it grows.
+//! `docs/reference/scripts.md` has the grammar. The enums here gain variants as it grows.
 
 use serde::{Deserialize, Serialize};
 
