@@ -4,7 +4,6 @@ import { root } from "../../www/scripts/root.mjs";
 import * as toolchain from "../../www/scripts/toolchain.mjs";
 import * as install from "../support/install.mjs";
 import { exitUnsupported, isLinux, isWindows } from "../support/platform.mjs";
-import { runAll } from "./steps.mjs";
 
 /** Why a part cannot run on this system. */
 const UNSUPPORTED = {
@@ -31,6 +30,7 @@ wanted.forEach(requireSupport);
 await import("../../www/scripts/typescript.mjs");
 const { SELECTIONS, onOneSite } = await import("./parts.ts");
 const { PassedChecks } = await import("./passed-checks.ts");
+const { runAll } = await import("./steps.mjs");
 
 const unknown = wanted.filter((name) => !SELECTIONS.has(name));
 if (unknown.length > 0) {

@@ -152,7 +152,10 @@ const REST: Parts = {
   page: [nodeTests("the page's logic", filesIn("tests/page"), published)],
   scripts: [
     nodeTests("portability of the scripts", "tests/platforms/scripts.test.mjs"),
-    nodeTests("selecting and resuming checks", "tests/ci/parts.test.ts tests/ci/passed-checks.test.ts"),
+    nodeTests(
+      "the runner of these checks",
+      "tests/ci/parts.test.ts tests/ci/passed-checks.test.ts tests/ci/excerpt.test.ts",
+    ),
     nodeTests("a release's files", "tests/ci/release.test.ts", native),
   ],
 };

@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { constants, setPriority } from "node:os";
 import { root } from "../../www/scripts/root.mjs";
 import { spawnable } from "../../www/scripts/spawnable.mjs";
+import { excerpt } from "./excerpt.ts";
 
 /** The summary lines of the test runners. `read` returns [passed, failed] for one match. */
 const COUNTS = [
@@ -33,8 +34,6 @@ function run({ command: [program, ...args], env, hasLowPriority }) {
 /** Many checks use only one core. */
 const CONCURRENT_CHECKS = 2;
 const REMINDER_MS = 30_000;
-/** The last lines of a failed check are repeated at the end, because a CI log may keep only its end. */
-const REPEATED_LINES = 80;
 
 /** Prints the check's output in one piece when it ends, so that concurrent checks do not interleave. */
 async function runCheck(check) {
@@ -97,8 +96,7 @@ export async function runAll(checks, passedChecks, resumes) {
   const results = [...(await schedule(due, passedChecks))];
   const [passed, failed] = ["passed", "failed"].map((key) => results.reduce((sum, [, result]) => sum + result[key], 0));
   const failures = results.filter(([, result]) => result.failed > 0);
-  for (const [{ name }, { output }] of failures)
-    if (output) console.log(`\n── the end of ${name}\n${output.split("\n").slice(-REPEATED_LINES).join("\n")}`);
+  for (const [{ name }, { output }] of failures) if (output) console.log(`\n── failure in ${name}\n${excerpt(output)}`);
   if (failures.length > 0) console.log(`\nfailed: ${failures.map(([{ name }]) => name).join("; ")}`);
   console.log(`${passed} passed, ${failed} failed`);
   process.exitCode = failed > 0 || passed + skipped.length === 0 ? 1 : 0;
