@@ -1,13 +1,14 @@
 // The rules that every picture follows. These functions run in the page, so each must be self-contained.
 
-/** The top left corner and the width of each card, relative to the lab. */
+/** The top left corner and the width of each card and group, and the top of its heading, relative to the lab. */
 export function cardPlaces(lab: Element): Record<string, number[]> {
   const origin = lab.getBoundingClientRect();
   const place = (card: Element): [string, number[]] => {
-    const { x, y, width } = card.getBoundingClientRect();
-    return [card.querySelector("h3")?.textContent.trim() ?? "", [x - origin.x, y - origin.y, width].map(Math.round)];
+    const [{ x, y, width }, heading] = [card.getBoundingClientRect(), card.querySelector("h3")];
+    const numbers = [x - origin.x, y - origin.y, width, (heading?.getBoundingClientRect().y ?? y) - origin.y];
+    return [heading?.textContent.trim() ?? "", numbers.map(Math.round)];
   };
-  return Object.fromEntries([...lab.querySelectorAll(".cluster .card")].map(place));
+  return Object.fromEntries([...lab.querySelectorAll(".cluster :is(.card, .group:has(> header))")].map(place));
 }
 
 /** Shortened labels and code, and numbers that disagree with what is drawn. */
@@ -17,7 +18,7 @@ export function contentFaults(lab: Element): string[] {
   const isCut = (element: Element): boolean =>
     element instanceof HTMLElement &&
     (element.scrollWidth > element.clientWidth + 1 || element.scrollHeight > element.clientHeight + 2);
-  const faults = all(".cell text, .key text, .card .chip, .excerpt pre, .next")
+  const faults = all(".cell text, .key text, .card .chip, .excerpt pre, .next, .footer > *")
     .filter((label) => isCut(label) || (textOf(label).includes("…") && !label.matches(".next")))
     .map((label) => `"${textOf(label)}" is shortened`);
 

@@ -511,7 +511,8 @@ export const frameStyles = css`
   }
   .footer {
     display: flex;
-    gap: 16px;
+    flex-wrap: wrap;
+    column-gap: 16px;
     padding: 1px 14px 2px;
     border-radius: 0 0 11px 11px;
     background: var(--_panel);
@@ -525,8 +526,6 @@ export const frameStyles = css`
   }
   .footer .checks {
     margin-left: auto;
-    overflow: hidden;
-    text-overflow: ellipsis;
   }
 
   .popover {
@@ -762,7 +761,7 @@ export const frameStyles = css`
       font-size: 12px;
     }
     .footer {
-      gap: 6px;
+      column-gap: 6px;
       padding-inline: 8px;
       font-size: 11px;
     }

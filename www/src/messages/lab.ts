@@ -70,7 +70,7 @@ const en = {
   eventMode: "Step by event",
   lessonMode: "Back to the lesson",
   checks: "How this is checked",
-  fullSize: "Larger experiment",
+  fullSize: "Full size",
   playground: "Playground",
   takeControl: "Kill a broker or send a record: continue in the playground",
   share: "Share",

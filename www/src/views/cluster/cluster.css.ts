@@ -163,6 +163,15 @@ const cardStyles = css`
     gap: 1px 6px;
     min-height: 22px;
   }
+  /* A heading stays in its place when something appears beside it, or wraps below it. */
+  .cluster :is(.card, .group) > header {
+    align-self: flex-start;
+    align-content: flex-start;
+    padding-top: var(--header-top, 1px);
+  }
+  :is(.card, .group) > header h3 {
+    align-self: flex-start;
+  }
   .card header {
     padding-right: 14px;
   }

@@ -53,6 +53,7 @@ export const sizeStyles = css`
       box-shadow: 0 2px 10px #1b22300d;
     }
     .huge .card h3 {
+      align-self: auto;
       font-size: 16px;
     }
     .huge .card h3 .icon {
@@ -195,7 +196,12 @@ export const sizeStyles = css`
     }
     .cluster .crowded header,
     .cluster.dense header {
+      --header-top: 0;
       min-height: 18px;
+    }
+    /* Level with the records beside it. */
+    .dense .side:not(.crowded) .client header {
+      --header-top: 2px;
     }
     .dense .brokers {
       gap: 3px;
@@ -240,6 +246,7 @@ export const sizeStyles = css`
       padding-right: 0;
     }
     .list {
+      margin-block: 0 2px;
       flex-flow: row wrap;
       align-items: center;
       gap: 0 6px;
