@@ -266,7 +266,7 @@ export abstract class BlockControls extends LitElement {
     const { problems, hasOtherOutput, caveats } = verdict;
     const failsAnyway = isRefused(run.plan) && textOf(run.job.block) === run.job.block.text;
     const isUnexpected = !failsAnyway && (problems.length > 0 || hasOtherOutput || caveats.includes("noData"));
-    const cause = run.cluster.hasEarlierActions ? text.earlierActions : !run.wasInOrder && text.outOfOrder;
+    const cause = run.wasInOrder ? run.cluster.hasEarlierActions && text.earlierActions : text.outOfOrder;
     return html`${remarksView(run, verdict, languageOf(this))}
     ${isUnexpected && cause ? html`<p class="remark">${cause} ${this.button(text.runEarlier, this.#runEarlier)}</p>` : nothing}`;
   }
