@@ -55,6 +55,26 @@ test("under a sub-path, a link to a moved page or section leads to its new place
   }
 });
 
+test("a picture is shown once, and leads to its file", async ({ page }) => {
+  await page.goto("/manual/en/embed/tutorial.html");
+  await expect(page.locator("main :is(img, input)")).toHaveCount(1);
+  await page.locator("main img").click();
+  await expect(page).toHaveURL("/manual/images/chapter.webp");
+});
+
+test("of a terminal session, Copy takes the commands", async ({ page, context }) => {
+  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  await page.goto("/manual/en/run/tools.html");
+  const block = page.locator("pre", { hasText: "CURRENT-OFFSET" });
+  await button(block, "Copy").click();
+  await expect(button(block, "Copied")).toBeVisible();
+  expect((await page.evaluate(() => navigator.clipboard.readText())).split("\n")).toEqual([
+    "steplog console-consumer --bootstrap-server 127.0.0.1:9092 --topic orders \\",
+    "    --group billing --from-beginning --max-messages 1",
+    "steplog consumer-groups --bootstrap-server 127.0.0.1:9092 --describe --group billing",
+  ]);
+});
+
 test("an example's page has its files unchanged, in colour", async ({ page }) => {
   for (const [example, file, anchor] of [
     ["vitepress", "index.md", "file-index"],

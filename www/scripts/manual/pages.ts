@@ -40,7 +40,10 @@ export function arrange(all: Text[], language: Language): Manual {
     return {
       url,
       title: sections[0]?.title ?? url,
-      html: url === FRONT_PAGE ? asCards(html) : scrollable(labelProseTables(highlightBlocks(html), language)),
+      html:
+        url === FRONT_PAGE
+          ? asCards(html)
+          : scrollable(labelProseTables(highlightBlocks(linkPictures(html)), language)),
       ...(url.startsWith("examples/")
         ? { expanded: EXAMPLE_LIST, children: examples }
         : { expanded: url, children: url === FRONT_PAGE ? [] : sections.filter(({ level }) => level === 2) }),
@@ -66,6 +69,10 @@ const listedLinks = (html: string): Link[] =>
     url,
     title: plainText(title),
   }));
+
+/** mdBook puts a picture twice into a checkbox's label, for a zoom that needs its own theme. A link enlarges it too. */
+const linkPictures = (html: string): string =>
+  html.replace(/<label class="checkbox-label">.*?(<img src="([^"]+)"[^>]*>).*?<\/label>/gs, '<a href="$2">$1</a>');
 
 function asCards(frontPage: string): string {
   const [introduction, ...parts] = frontPage.split(/(?=<h2 )/);
