@@ -2,18 +2,22 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { build } from "rolldown";
-import { parse } from "smol-toml";
+import { z } from "zod";
 
 import { escapeAttribute } from "../src/basics/escape-html.js";
 import { root } from "./root.mjs";
+import { inContext, parseToml } from "./toml-file.js";
 import { writeFile } from "./write-file.js";
 
 /** Below the manual, because the npm package lacks the book. */
 const SCRIPT = "manual/redirect.js";
 
+const FILE = "redirects.toml";
 /** By page and anchor. All URLs are relative to the site. */
-export const readRedirects = (): Record<string, Record<string, string>> =>
-  parse(readFileSync(join(import.meta.dirname, "redirects.toml"), "utf8")) as Record<string, Record<string, string>>;
+const REDIRECTS = z.record(z.string(), z.record(z.string(), z.string()));
+
+export const readRedirects = (): z.infer<typeof REDIRECTS> =>
+  inContext(FILE, () => parseToml(readFileSync(join(import.meta.dirname, FILE), "utf8"), REDIRECTS));
 
 /** A reader without scripts gets the link. */
 const removedPage = (target: string): string => `<!doctype html>
@@ -27,17 +31,17 @@ const removedPage = (target: string): string => `<!doctype html>
 </html>
 `;
 
-export async function writeRedirects(site: string): Promise<void> {
+/** For the pages in these directories of the site. */
+export async function writeRedirects(site: string, ...directories: ("book" | "manual")[]): Promise<void> {
   const input = join(root, "www/src/site/book/redirect.ts");
   await build({ input, output: { file: join(site, SCRIPT), minify: true } });
   for (const [page, targets] of Object.entries(readRedirects())) {
-    // A build of the package alone has no book.
-    if (page.startsWith("book/") && !existsSync(join(site, "book"))) continue;
+    if (!directories.some((directory) => page.startsWith(`${directory}/`))) continue;
     const relative = (url: string): string => posix.relative(posix.dirname(page), url);
     const table = Object.fromEntries(Object.entries(targets).map(([anchor, url]) => [anchor, relative(url)]));
     const [file, pageTarget] = [join(site, page), table[""]];
     if (existsSync(file) === (pageTarget !== undefined))
-      throw new Error(`redirects.toml: ${page} needs the key "" if it has been removed, and only then`);
+      throw new Error(`${FILE}: ${page} needs the key "" if it has been removed, and only then`);
     const html = pageTarget === undefined ? readFileSync(file, "utf8") : removedPage(pageTarget);
     const tags = `<meta name="redirects" content="${escapeAttribute(JSON.stringify(table))}">
 <script type="module" src="${relative(SCRIPT)}"></script>

@@ -89,7 +89,7 @@ export function assembleSite({ kind, files }: SiteOptions, beforeBook?: () => Pr
     cpSync(join(root, "book/out"), join(siteDirectory, "book"), { recursive: true });
     if (kind !== "draft") await step("Render the static pictures", () => prerender(siteDirectory));
     await step("Index the book", () => indexBook(siteDirectory));
-    await step("Write the redirects", () => writeRedirects(siteDirectory));
+    await step("Write the redirects", () => writeRedirects(siteDirectory, "book", "manual"));
     if (kind === "published") await step("Build the npm package", () => buildPackage(siteDirectory));
   });
 }
@@ -126,7 +126,7 @@ export async function rebuildPackage(): Promise<void> {
   try {
     await step("Bundle the page", () => bundlePage(page));
     await step("Render the manual", () => renderManual(page));
-    await step("Write the redirects", () => writeRedirects(page));
+    await step("Write the redirects", () => writeRedirects(page, "manual"));
     await step("Build the npm package", () => buildPackage(page));
   } finally {
     rmSync(page, { recursive: true });

@@ -14,11 +14,10 @@ import { type Text, arrange } from "./pages.js";
 import { TOP_PAGES, linkToManual, urlInSite } from "./urls.js";
 
 export async function renderManual(site: string): Promise<void> {
-  const [assets, texts] = await Promise.all([bundleAssets(join(site, "manual")), renderTexts(readSources())]);
-  for (const file of filesInDocs()) {
-    const url = urlInSite(file);
-    if (url && !file.endsWith(".md")) cpSync(join(root, file), join(site, url));
-  }
+  const files = manualFiles();
+  const sources = readSources(files.filter(isPage));
+  const [assets, texts] = await Promise.all([bundleAssets(join(site, "manual")), renderTexts(sources)]);
+  for (const { source, url } of files.filter((file) => !isPage(file))) cpSync(join(root, source), join(site, url));
   for (const language of ["en", "zh"] as const) {
     const directory = join(site, "manual", language);
     const { parts, pages, searched } = arrange(texts, language);
@@ -28,30 +27,35 @@ export async function renderManual(site: string): Promise<void> {
   }
 }
 
-interface Source {
+interface SiteFile {
   /** Relative to the repository. */
   source: string;
   /** Relative to the site. */
   url: string;
+}
+
+interface Source extends SiteFile {
   markdown: string;
 }
 
-/** The pages and their pictures, relative to the repository. */
-const filesInDocs = (): string[] =>
-  readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
-    .filter((file) => /\.(md|webp|gif)$/.test(file))
-    .map((file) => posix.join("docs", ...file.split(sep)));
-
-function readSources(): Source[] {
-  const docs = filesInDocs().filter((file) => file.endsWith(".md"));
-  const files = [...docs, ...Object.keys(TOP_PAGES)].map(
-    (file) => [file, readFileSync(join(root, file), "utf8")] as const,
-  );
-  return [...files, ...examplePages()].flatMap(([source, markdown]) => {
-    const url = urlInSite(source);
-    return url ? { source, url, markdown } : [];
-  });
+/** Nothing, if the site does not show the file. */
+function inSite(source: string): SiteFile[] {
+  const url = urlInSite(source);
+  return url ? [{ source, url }] : [];
 }
+
+/** The manual's pages and their pictures. */
+function manualFiles(): SiteFile[] {
+  const docs = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" });
+  return [...docs.map((file) => posix.join("docs", ...file.split(sep))), ...Object.keys(TOP_PAGES)].flatMap(inSite);
+}
+
+const isPage = ({ source }: SiteFile): boolean => source.endsWith(".md");
+
+const readSources = (pages: SiteFile[]): Source[] => [
+  ...pages.map((page) => ({ ...page, markdown: readFileSync(join(root, page.source), "utf8") })),
+  ...examplePages().flatMap(([source, markdown]) => inSite(source).map((page) => ({ ...page, markdown }))),
+];
 
 /** mdBook reads one directory, so the sources are copied to one. */
 async function renderTexts(sources: Source[]): Promise<Text[]> {
