@@ -130,10 +130,15 @@ test("--update rewrites only the lines of marked output that differ, and nothing
     prints("Created topic t.").trimEnd();
   const directory = project({ "a.md": chapter("Created topic u.\nDone.", "x\nProcessed a total of 3 messages") });
   const { status, stderr } = await steplog(directory, "check", "a.md", "--update");
-  expect([status, stderr.match(/: (not )?updated/g)?.sort()]).toEqual([1, [": not updated", ": updated", ": updated"]]);
-  expect(readFileSync(join(directory, "a.md"), "utf8")).toBe(
-    chapter("Created topic t.", "d\nProcessed a total of 4 messages"),
-  );
+  const updated = readFileSync(join(directory, "a.md"), "utf8");
+  expect(updated).toBe(chapter("Created topic t.", "d\nProcessed a total of 4 messages"));
+  const [first, second, third] = updated
+    .split("\n")
+    .flatMap((line, index) => (line.includes("```text") ? index + 1 : []));
+  expect([status, stderr.match(/\d+: (not )?updated/g)]).toEqual([
+    1,
+    [`${first}: updated`, `${second}: updated`, `${third}: not updated`],
+  ]);
 });
 
 test("run names markup that Markdown takes for a paragraph", async () => {

@@ -51,7 +51,7 @@ A folder gets a page for each chapter, index.html and steplog.js. Its --output i
         ? readText(readPackagedSite, "index.html")
         : labPage(openExperiment(name, values), lang, playground);
     const file = await singleFile(readPackagedSite, await page);
-    writeOutput(output, Buffer.from(await file.arrayBuffer()));
+    writeOutput(output, Buffer.from(await file.arrayBuffer()), lang);
     return 0;
   },
 };

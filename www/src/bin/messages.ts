@@ -1,4 +1,4 @@
-// The errors that the commands with `--lang` find outside the engine.
+// What the commands with `--lang` print outside the engine, which is mostly errors.
 
 const en = {
   didYouMean: (name: string) => ` (did you mean \`${name}\`?)`,
@@ -22,6 +22,7 @@ const en = {
   expectedExperiment: (example: string) => `expected an experiment's name or file, e.g. \`${example}\``,
   noSuchExperiment: (name: string, hint: string) =>
     `there is no experiment \`${name}\`${hint}: see \`steplog list\`, or give the path of a file`,
+  wrote: (file: string, size: string) => `Wrote ${file} (${size})`,
   unreadable: (file: string, why: string) => `cannot read ${file}: ${why}`,
   noSuchFile: "no such file",
   notRegularFile: "it is not a regular file",
@@ -55,6 +56,7 @@ const zh: CommandMessages = {
   expectedExerciseAndFile: "需要一个练习和一个 Java 文件，例如 `steplog grade lose-no-order Billing.java`",
   expectedExperiment: (example) => `缺少参数：实验的名称或文件，例如 \`${example}\``,
   noSuchExperiment: (name, hint) => `没有名为 \`${name}\` 的实验${hint}：请查看 \`steplog list\`，或给出文件的路径`,
+  wrote: (file, size) => `已写入 ${file}（${size}）`,
   unreadable: (file, why) => `无法读取 ${file}：${why}`,
   noSuchFile: "文件不存在",
   notRegularFile: "它不是普通文件",

@@ -3,6 +3,8 @@ import { dirname } from "node:path";
 
 import type { CommandOutput } from "../../pkg/steplog.js";
 import { messageOf } from "../messages/error-message.js";
+import type { Language } from "../messages/language.js";
+import { commandMessages } from "./messages.js";
 
 /** Prints the output of a command that the engine has run, and returns its exit code. */
 export function printOutput({ stdout, stderr, status }: CommandOutput): number {
@@ -13,7 +15,7 @@ export function printOutput({ stdout, stderr, status }: CommandOutput): number {
 }
 
 /** Writes a command's result, with its directory, and says so. */
-export function writeOutput(path: string, content: string | Buffer): void {
+export function writeOutput(path: string, content: string | Buffer, language: Language): void {
   try {
     if (!existsSync(dirname(path))) mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, content);
@@ -21,7 +23,8 @@ export function writeOutput(path: string, content: string | Buffer): void {
     throw new Error(`cannot write ${path}: ${messageOf(error)}`, { cause: error });
   }
   const bytes = Buffer.byteLength(content);
-  console.error(`Wrote ${path} (${bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} KB` : `${(bytes / 1e6).toFixed(1)} MB`})`);
+  const size = bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} KB` : `${(bytes / 1e6).toFixed(1)} MB`;
+  console.error(commandMessages[language].wrote(path, size));
 }
 
 /** Without the control characters with which a user's text could drive the terminal. */

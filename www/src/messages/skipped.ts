@@ -1,7 +1,7 @@
 // Why a code block gets no Run.
 
 const en = {
-  excluded: "it is outside <step-command> and data-step-commands",
+  excluded: 'data-step-commands is "off" or missing here',
   java: "it is not about Kafka, or uses Spring, Streams or Avro",
   shell: "it has no Kafka command, and is not marked as output",
   language: "it is neither Java nor shell commands",
@@ -10,7 +10,7 @@ const en = {
 };
 
 const zh: typeof en = {
-  excluded: "不在 <step-command> 或 data-step-commands 之内",
+  excluded: '此处的 data-step-commands 为 "off" 或未设置',
   java: "与 Kafka 无关，或使用了 Spring、Streams、Avro",
   shell: "没有 Kafka 命令，也没有标记为输出",
   language: "既不是 Java，也不是 shell 命令",

@@ -85,7 +85,7 @@ const zh: typeof en = {
   },
   omitted: (lines) => `（有 ${lines} 行未保留）`,
   needsInput: "命令不完整（例如缺少右引号、done 或 EOF），或在等待编辑器。",
-  factFails: (fact, value, expected) => `实验结果“${fact}”应为 ${expected}，实际为 ${value}。`,
+  factFails: (fact, value, expected) => `预期结果“${fact}”应为 ${expected}，实际为 ${value}。`,
   stuck: (seconds) => `虚拟时间 ${seconds} 秒后仍未结束，也没有任何进展。`,
   labStuck: (seconds) => `实验在虚拟时间 ${seconds} 秒后仍未结束。请在实验文件中为不会退出的程序设置 \`stop_at\`。`,
   otherOutput: "实际输出与标记的输出块不一致。",

@@ -24,7 +24,7 @@ import {
   type ElementReport,
   type JudgedBlock,
 } from "./report.js";
-import { updateFile, type Update } from "./update.js";
+import { updateFile } from "./update.js";
 
 interface Options {
   marked: boolean;
@@ -103,17 +103,20 @@ async function checkChapter(labs: FileLabs, options: Options): Promise<Ran & { e
 /** Returns whether the file has changed. What a block prints after a failure is not what the text means. */
 function updateOutputs(path: string, judged: JudgedBlock[], language: Language): boolean {
   const say = chapterMessages[language];
-  const tell = ({ line }: Update, refusal: keyof typeof say.notUpdated | undefined): void =>
-    console.error(printable(`${path}:${line}: ${refusal ? say.notUpdated[refusal] : say.updated}`));
-  const updates = judged.flatMap(({ update, verdict }, index) => {
+  const outputs = judged.flatMap(({ update, verdict }, index) => {
     if (!update) return [];
-    if (judged.slice(0, index + 1).some(({ verdict }) => verdict.problems.length > 0)) tell(update, "failed");
-    else if (verdict.caveats.includes("noData") || update.revised.join("").trim() === "") tell(update, "empty");
-    else return update;
-    return [];
+    const followsFailure = judged.slice(0, index + 1).some(({ verdict }) => verdict.problems.length > 0);
+    const isEmpty = verdict.caveats.includes("noData") || update.revised.join("").trim() === "";
+    return { update, refusal: followsFailure ? "failed" : isEmpty ? "empty" : undefined } as const;
   });
+  const updates = outputs.flatMap(({ update, refusal }) => (refusal ? [] : update));
   const refusals = updateFile(path, updates);
-  updates.forEach((update, index) => tell(update, refusals[index]));
+  // The lines are those of the updated file, as in the report that follows.
+  let addedLines = 0;
+  for (const { update, refusal = refusals[updates.indexOf(update)] } of outputs) {
+    console.error(printable(`${path}:${update.line + addedLines}: ${refusal ? say.notUpdated[refusal] : say.updated}`));
+    if (!refusal) addedLines += update.revised.length - update.written.length;
+  }
   return refusals.includes(undefined);
 }
 

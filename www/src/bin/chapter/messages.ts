@@ -168,7 +168,7 @@ const zh: typeof en = {
     `通过 ${passed} 个（其中 ${[`${compared} 个比较了输出`, ...caveats].join("，")}），失败 ${failed} 个，跳过 ${skipped} 个`,
   experimentFirst: (chapter) => `请把实验文件写在 ${chapter} 之前。要运行全部代码块，请用 \`steplog check ${chapter}\``,
   noListing: (chapter, experiment) => `${chapter} 中没有属于 ${experiment} 的 <step-command as="CLIENT">`,
-  severalListings: (place, client) => `${place}：没有运行，因为前面已有 ${client} 的代码清单`,
+  severalListings: (place, client) => `${place}：没有运行，因为前面已有 ${client} 的 Java 代码块`,
   unknownElement: (name, hint) => `未知的元素 <${name}>${hint}`,
   caveats: {
     noData: (count) => `${count} 个没有读到数据`,
@@ -179,7 +179,7 @@ const zh: typeof en = {
   elements: (passed, all) => `实验、链接和数值：共 ${all} 个，通过 ${passed} 个`,
   stillRunning: (lines) =>
     `第 ${lines.join("、")} 行的代码块当时仍在运行。如果应当先停止某个代码块，请用 <div data-step-stops> 包住它。`,
-  listingFailed: "它的代码清单通过后才能检查",
+  listingFailed: "它的 Java 代码块通过后才能检查",
   noSolution: "这道练习没有可供检查的参考答案",
   solutionFails: "练习自带的参考答案没有通过：",
   withKnobs: (knobs, problem) => `选项为 ${knobs} 时：${problem}`,

@@ -30,7 +30,7 @@ const zh: RealMessages = {
   exited: (node, code) => `节点 ${node} 的进程意外退出，退出码为 ${code}。`,
   passesSimulated:
     "它在模拟器中可以通过。时间、生成的 id、分区的 leader 等内容在每次真实运行中都不同，请在标记的输出中用 ... 代替。",
-  elementsSimulated: "实验、链接和数字按页面的显示方式，在模拟器中检查。",
+  elementsSimulated: "实验、链接和数值按页面的显示方式，在模拟器中检查。",
   summary: (processes, skipped) =>
     `共启动 ${processes} 个原生 broker 进程。${skipped > 0 ? `有 ${skipped} 个代码块只能在模拟器中运行。` : ""}`,
 };
