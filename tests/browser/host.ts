@@ -7,6 +7,7 @@ import { test as base, expect, type Locator, type Page } from "@playwright/test"
 import { escape } from "../../www/src/basics/escape-html.js";
 
 export { expect };
+export { button } from "../support/button.js";
 
 export const CSP = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'";
 /** Where the host keeps its copy of the site. */
@@ -80,10 +81,6 @@ export const test = base.extend<{ errors: string[]; events: LabEvent[]; host: Ho
     server.close();
   },
 });
-
-export function button(within: Page | Locator, name: string): Locator {
-  return within.getByRole("button", { name, exact: true });
-}
 
 /** For CodeMirror. `fill` selects by script, and an update of the editor may put its cursor back before the text comes. */
 export async function replaceText(editor: Locator, text: string): Promise<void> {

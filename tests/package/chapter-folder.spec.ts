@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 
 import { CREATE, fence } from "../chapters/examples.ts";
+import { button } from "../support/button.ts";
 import { tool } from "../support/chapters.ts";
 import { expect, printedUrl, test } from "./fixtures.ts";
 import { bin, newDirectory, steplog } from "./project.ts";
@@ -40,7 +41,7 @@ for (const command of ["html", "lab"])
     await page.getByRole("link", { name: "Onward" }).click();
     await expect(page.locator(":target")).toHaveText("消费组");
     await page.getByText("New", { exact: true }).click();
-    await page.getByRole("button", { name: "Run", exact: true }).click();
+    await button(page, "Run").click();
     await expect(page.getByText("Created topic c.").first()).toBeVisible();
     await expect(page.getByText(/Created topic [ab]/)).toHaveCount(0);
     await page.getByRole("link", { name: "Ten" }).click();

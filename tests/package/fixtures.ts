@@ -1,16 +1,14 @@
 // Servers that end with their test, and what a reader does with a lab.
 import type { AddressInfo } from "node:net";
-import { setTimeout } from "node:timers/promises";
 import { test as base, expect, type Locator } from "@playwright/test";
 import { preview } from "vite";
 
 import type { StepLabElement } from "../../www/src/lab/element.js";
-import { type Running, start } from "./project.ts";
+import { type Running, start, untilPrinted } from "./project.ts";
 
 export { expect };
 
 export const SUB_PATH = "/course/";
-const POLL_MS = 50;
 
 export interface Servers {
   /** Serves a directory under `SUB_PATH` and returns its URL. */
@@ -54,10 +52,7 @@ export const test = base.extend<{ servers: Servers }>({
       async start(cwd, ...args) {
         const server = start(cwd, "node", ...args);
         stops.push(server.stop);
-        while (!/127\.0\.0\.1:\d+.*\n/.test(server.output.stdout)) {
-          const ended = await Promise.race([server.ended, setTimeout(POLL_MS)]);
-          if (ended) throw new Error(`${args.join(" ")} exited with ${ended.status}\n${ended.stderr}`);
-        }
+        await untilPrinted(server, /127\.0\.0\.1:\d+.*\n/);
         return server;
       },
     });

@@ -9,6 +9,7 @@ import { javaMessages } from "../../www/src/messages/java.js";
 import { labMessages } from "../../www/src/messages/lab.js";
 import type { Language } from "../../www/src/messages/language.js";
 import { proseMessages } from "../../www/src/messages/prose.js";
+import { button } from "../support/button.ts";
 import { expect } from "./fixtures.ts";
 import { type Reader, write } from "./guide.ts";
 
@@ -23,9 +24,6 @@ const WIDE = { width: 1040, height: 720 };
 export const CHECK = { en: "Check", zh: "检查" };
 const CELLS = ["unreplicated", "missing", "lost", "duplicate", "reordered", "written", "open", "aborted"] as const;
 const STORED = { en: "stored, below the high watermark", zh: "已写入，在高水位之下" };
-
-export const button = (within: Page | Locator, name: string): Locator =>
-  within.getByRole("button", { name, exact: true });
 
 /** `query` has the lab's attributes. */
 async function openLab({ page, reader, language }: Scene, query: string, size = NARROW): Promise<Locator> {

@@ -8,11 +8,12 @@ import type { Page } from "@playwright/test";
 import { root } from "../../www/scripts/root.mjs";
 import type { Language } from "../../www/src/messages/language.js";
 import { proseMessages } from "../../www/src/messages/prose.js";
+import { button } from "../support/button.ts";
 import { LESSON } from "../support/doc-examples.ts";
 import { isWindows } from "../support/platform.mjs";
 import { SAVE_DATA } from "../support/save-data.ts";
 import { expect, test } from "./fixtures.ts";
-import { CHECK, PICTURES, button } from "./guide-pictures.ts";
+import { CHECK, PICTURES } from "./guide-pictures.ts";
 import { Reader, shows, stepsOf, write } from "./guide.ts";
 import { filesBelow } from "./links.ts";
 

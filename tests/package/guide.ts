@@ -1,13 +1,12 @@
 // Follows a page of the manual as its reader does: saves the files that it gives, and runs its `console` blocks.
 import { appendFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 
 import { escapeRegExp } from "../../www/src/basics/escape-regexp.js";
 import { root } from "../../www/scripts/root.mjs";
 import { steplog as nativeBinary } from "../support/binary.mjs";
 import { projectWithNative } from "./native-project.ts";
-import { type Running, start } from "./project.ts";
+import { type Running, start, untilPrinted } from "./project.ts";
 
 interface FileStep {
   kind: "save" | "append";
@@ -28,7 +27,6 @@ const SAVE = /(?:[Ss]ave\s+(?:this|it)\s+as|保存为)\s+`([^`]+)`[:：]\s+$/;
 const APPEND = /(?:end\s+of|追加到)\s+`([^`]+)`[:：]\s+$/;
 const SERVER = /^(npx )?steplog (lab|broker|cluster) ?(?!.*--help)/;
 const [PAGE_PORT, BROKER_PORT] = [8080, 9092];
-const POLL_MS = 50;
 
 /** `page` is relative to the repository. */
 export function stepsOf(page: string): Step[] {
@@ -107,10 +105,7 @@ export class Reader {
     await this.close();
     const server = (this.#server = this.#start(`exec ${onFreePorts(command)}`));
     const isReady = command.includes(" lab") && !command.includes("--listen") ? /http:.*\n/ : /^ready .*\n/m;
-    while (!isReady.test(server.output.stdout)) {
-      const ended = await Promise.race([server.ended, setTimeout(POLL_MS)]);
-      if (ended) throw new Error(`${command} exited with ${ended.status}\n${ended.stderr}`);
-    }
+    await untilPrinted(server, isReady);
     const { stdout } = server.output;
     this.url = /http:\S+/.exec(stdout)?.[0] ?? "";
     const brokers = /^ready .*/m.exec(stdout)?.[0].match(/127\.0\.0\.1:\d+/g) ?? [];

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { cpSync, mkdtempSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { Writable } from "node:stream";
+import { setTimeout } from "node:timers/promises";
 
 import { root } from "../../www/scripts/root.mjs";
 import { spawnable } from "../../www/scripts/spawnable.mjs";
@@ -13,6 +14,8 @@ export const tarball = process.env["STEPLOG_TARBALL"] ?? "";
 export const project = join(dirname(tarball), "project");
 export const installed = join(project, "node_modules/steplog");
 export const bin = join(installed, "dist/bin.js");
+
+const POLL_MS = 50;
 
 export interface Result {
   status: number | null;
@@ -46,6 +49,14 @@ export function start(cwd: string, program: string, ...args: string[]): Running 
     child[stream].setEncoding("utf8").on("data", (text: string) => (output[stream] += text));
   const ended = once(child, "close").then(([status]) => ({ status: status as number | null, ...output }));
   return { input: child.stdin, output, ended, stop: (signal = "SIGINT") => (child.kill(signal), ended) };
+}
+
+/** Rejects if the program ends before its stdout matches. */
+export async function untilPrinted({ output, ended }: Running, pattern: RegExp): Promise<void> {
+  while (!pattern.test(output.stdout)) {
+    const result = await Promise.race([ended, setTimeout(POLL_MS)]);
+    if (result) throw new Error(`exited with ${result.status} before it printed ${pattern}\n${result.stderr}`);
+  }
 }
 
 /** Resolves to its stdout. Rejects if it fails. */

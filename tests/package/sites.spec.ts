@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Locator, Page } from "@playwright/test";
 
+import { button } from "../support/button.ts";
 import { freePort } from "../support/free-port.ts";
 import { SUB_PATH, expect, expectLessonRuns, expectThreeRecords, printedUrl, test } from "./fixtures.ts";
 import { stepsOf, write } from "./guide.ts";
@@ -103,10 +104,10 @@ async function readSite(page: Page, site: Site, url: string): Promise<void> {
   await test.step("shell blocks get Run, also after going back", async () => {
     const blocks = page.locator("[data-step-commands] step-command");
     await follow(page, COMMANDS);
-    await expect(blocks.getByRole("button", { name: "Run", exact: true })).toHaveCount(2);
+    await expect(button(blocks, "Run")).toHaveCount(2);
     await follow(page, LESSON);
     await page.goBack();
-    await expect(blocks.getByRole("button", { name: "Run", exact: true })).toHaveCount(2);
+    await expect(button(blocks, "Run")).toHaveCount(2);
     await expectOutput(blocks.first(), "Created topic orders.");
     await expectOutput(blocks.last(), /Offset:0\s+tea.*Offset:1\s+milk/s);
   });
@@ -160,7 +161,7 @@ async function follow(page: Page, title: string): Promise<void> {
 }
 
 async function expectOutput(block: Locator, output: string | RegExp): Promise<void> {
-  const run = block.getByRole("button", { name: "Run", exact: true });
+  const run = button(block, "Run");
   await run.click();
   await expect(block.getByRole("log")).toContainText(output);
   await expect(run).toBeEnabled();
