@@ -41,7 +41,7 @@ fn a_requirement_with_a_mistake_is_refused() {
     assert_refused(
         r#"items.topic = "orders""#,
         r#"items = §["a"]"#,
-        &format!(r#"`items` needs one of {sources}, as in `items.values = ["a"]`"#),
+        &format!(r#"`items` needs at least one of {sources}, as in `items.values = ["a"]`"#),
     );
     assert_refused(r#"items.topic = "orders""#, r#"items.topic = §"x""#, "there is no [[topic]] `x`");
     assert_refused("in.handled = true", r#"in.table = §"bills""#, "no client's `tables` has `bills`");

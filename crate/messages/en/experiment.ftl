@@ -193,7 +193,7 @@ file-java-no-library = the Java class library has not been loaded
 file-a-hint = a hint
 file-exercise-client = `{ $name }` is not a client with `java`, which an exercise needs as its starter
 file-exercise-no-requirement = an exercise needs at least one [[exercise.requirement]], or every program would pass
-file-exercise-no-items = `{ $key }` needs one of `values`, `topic`, `table`, `handled` or `acknowledged`, as in `{ $key }.values = ["a"]`
+file-exercise-no-items = `{ $key }` needs at least one of `values`, `topic`, `table`, `handled` or `acknowledged`, as in `{ $key }.values = ["a"]`
 file-exercise-table = no client's `tables` has `{ $name }`
 file-exercise-topic = there is no [[topic]] `{ $name }`
 file-exercise-failover = `failover` needs a [[topic]] with at least two replicas

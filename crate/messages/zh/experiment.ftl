@@ -179,7 +179,7 @@ file-too-many-commands = 最多可以推荐 { $max } 条命令：请删除一个
 file-invalid-console-path = `{ $path }` 不能用作文件名：请使用字母、数字、`.`、`_`、`-` 和 `/`
 file-console-file-too-large = 终端的单个文件不能超过 { $max } KiB
 file-too-many-console-files = 终端最多有 { $max } 个文件
-file-needs-java = `{ $key }` 只用于以 `java` 编写程序的客户端，或程序来自随本文件给出的代码清单的客户端
+file-needs-java = `{ $key }` 只用于以 `java` 编写程序的客户端，或程序来自随本文件给出的 Java 代码块的客户端
 file-java-and-program = 一个客户端只能有 `program` 或 `java` 之一：请删除其中一个
 file-java-stops-early = `stop_at` 必须晚于 `start_at`
 file-java-kind = 这个程序没有创建 { $kind }：请写 `kind = "{ $found }"`
@@ -193,7 +193,7 @@ file-java-no-library = Java 类库尚未加载
 file-a-hint = 提示
 file-exercise-client = `{ $name }` 不是带 `java` 的客户端，而练习需要它作为初始代码
 file-exercise-no-requirement = 练习至少需要一个 [[exercise.requirement]]，否则任何程序都能通过
-file-exercise-no-items = `{ $key }` 需要 `values`、`topic`、`table`、`handled` 或 `acknowledged` 中的一项，例如 `{ $key }.values = ["a"]`
+file-exercise-no-items = `{ $key }` 需要 `values`、`topic`、`table`、`handled` 或 `acknowledged` 中的至少一项，例如 `{ $key }.values = ["a"]`
 file-exercise-table = 没有哪个客户端的 `tables` 包含 `{ $name }`
 file-exercise-topic = 没有名为 `{ $name }` 的 [[topic]]
 file-exercise-failover = `failover` 需要一个至少有两个副本的 [[topic]]
