@@ -1,11 +1,12 @@
 // Turns the texts that mdBook has rendered into the manual of one language. Its front page gives the order.
 import { posix } from "node:path";
 
+import { escapeAttribute } from "../../src/basics/escape-html.js";
 import { bookMessages } from "../../src/messages/book.js";
 import type { Language } from "../../src/messages/language.js";
 import { highlightBlocks } from "../book/code-blocks.js";
 import type { Link, Part } from "../book/contents.js";
-import { plainText } from "../book/html.js";
+import { plainText, textContent } from "../book/html.js";
 import type { Page } from "../book/layout.js";
 import { labelProseTables } from "../book/prose-tables.js";
 import { sectionsOf } from "../book/sections.js";
@@ -43,7 +44,7 @@ export function arrange(all: Text[], language: Language): Manual {
       html:
         url === FRONT_PAGE
           ? asCards(html)
-          : scrollable(labelProseTables(highlightBlocks(linkPictures(html)), language)),
+          : scrollable(labelProseTables(listCommands(highlightBlocks(linkPictures(html))), language)),
       ...(url.startsWith("examples/")
         ? { expanded: EXAMPLE_LIST, children: examples }
         : { expanded: url, children: url === FRONT_PAGE ? [] : sections.filter(({ level }) => level === 2) }),
@@ -73,6 +74,16 @@ const listedLinks = (html: string): Link[] =>
 /** mdBook puts a picture twice into a checkbox's label, for a zoom that needs its own theme. A link enlarges it too. */
 const linkPictures = (html: string): string =>
   html.replace(/<label class="checkbox-label">.*?(<img src="([^"]+)"[^>]*>).*?<\/label>/gs, '<a href="$2">$1</a>');
+
+/** What follows a prompt, with its continued lines. */
+const COMMANDS = /^\$ ((?:.*\\\n)*.*)/gm;
+
+/** The Copy button of a terminal session takes only these. */
+const listCommands = (html: string): string =>
+  html.replace(/(<code class="language-console[^"]*")>(.*?)(?=<\/code>)/gs, (_, tag: string, session: string) => {
+    const commands = Array.from(textContent(session).matchAll(COMMANDS), ([, command]) => command).join("\n");
+    return `${tag} data-commands="${escapeAttribute(commands)}">${session}`;
+  });
 
 function asCards(frontPage: string): string {
   const [introduction, ...parts] = frontPage.split(/(?=<h2 )/);
