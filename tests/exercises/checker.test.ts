@@ -192,6 +192,48 @@ test("a broker's fault hits the partition that the program writes to, whichever 
   assert.deepEqual(faultsWith("expiry", ""), ["expiry"]);
 });
 
+describe("a program that forwards records", () => {
+  const source = `topic = [{ name = "orders" }, { name = "invoices" }]
+    client = [
+      { name = "Shop", kind = "producer", program = "repeat 3:\\n  await send(orders, order-{i})" },
+      { name = "Billing", kind = "consumer", endless = true, java = "consumer.close();" },
+    ]
+    [exercise]
+    client = "Billing"
+    task = "Write an invoice for each order."
+    faults = ["crash"]
+    [[exercise.requirement]]
+    kind = "all-in"
+    items.values = ["invoice-0", "invoice-1", "invoice-2"]
+    in.topic = "invoices"
+    text = "{item} was lost."`;
+  const exercise = { bytes: compile("forward", "forward.toml", source), program: "Billing" };
+  const subscribe = 'consumer.subscribe(List.of("orders"));';
+  const forwards = (start: string, wait: string): string => `props.put("auto.offset.reset", "earliest");
+    ${start}
+    while (running) for (var order : consumer.poll(Duration.ofMillis(500)))
+      producer.send(new ProducerRecord<>("invoices", order.value().replace("order", "invoice")))${wait};`;
+
+  test("fails if the automatic commit can pass a send that it has not waited for", () => {
+    const text = forwards(subscribe, "");
+    const { summary, failure = assert.fail("it passes") } = check(exercise, text);
+    assert.match(summary.en, /the automatic commit was due/);
+    assert.match(failure.problem.en, /^invoice-\d was lost/);
+    assert.match(failure.causes[0]?.en ?? "", /^The process crashed after the consumer committed .* automatically/);
+    const { unapplied, stopped } = openProgram(exercise, text, failure.actions).work(Infinity);
+    assert.deepEqual({ unapplied, stopped }, { unapplied: [], stopped: undefined });
+  });
+
+  test("passes with automatic commits if it waits for each send", () => {
+    assert.equal(check(exercise, forwards(subscribe, ".get()")).failure, undefined);
+  });
+
+  test("is told that it reads its own records", () => {
+    const { failure } = check(exercise, forwards("", ".get()"));
+    assert.match(failure?.problem.en ?? "", /^The program reads invoices, to which it also sends/);
+  });
+});
+
 for (const exercise of exercises)
   describe(exercise.name, () => {
     const starter = { name: "the starter", text: exercise.starter, failure: STARTERS[exercise.name] };

@@ -64,7 +64,11 @@ export const exercises: Exercise[] = readdirSync(join(root, "book/experiments"))
   });
 
 /** Opens a link with `text` as the exercise's program, followed by `actions`. `work` then runs to the last one. */
-export function openProgram({ bytes, program }: Exercise, text: string, actions: string[] = []): Session {
+export function openProgram(
+  { bytes, program }: Pick<Exercise, "bytes" | "program">,
+  text: string,
+  actions: string[] = [],
+): Session {
   const session = new Session(bytes, undefined, {});
   session.runUntil(0);
   session.work(Infinity);

@@ -84,6 +84,11 @@ impl Failure {
                 None => message!("check-no-fault"),
             });
         }
+        let is_endless = repeated.is_some() || matches!(problem, Problem::TooManyEvents(_) | Problem::NeverIdle);
+        let mut feedback = feedback_loop(trial).filter(|_| is_endless && last_fault.is_none());
+        // The usual advice about a poll's timeout would not help.
+        let described = feedback.take_if(|_| matches!(problem, Problem::TooManyEvents(None)));
+        causes.extend(feedback);
         causes.extend(trial.trace.has_zombie(&trial.lab).then(|| message!("check-zombie")));
         let begun = trial.lab.begun().unwrap_or_default();
         let own = call.map(|call| call.at).or(steps.last().map(|step| step.at)).unwrap_or(trial.trace.active_at);
@@ -91,7 +96,7 @@ impl Failure {
         let knob = round.choice.clone().map(|(name, it)| Entry::from_start(UserAction::Knob { name, value: it.value }));
         let owner = last_fault.map(|point| point.owner).or(trial.trace.owners().next()).unwrap_or(0);
         Ok(Failure {
-            problem: describe(problem),
+            problem: described.unwrap_or_else(|| describe(problem)),
             causes,
             history: history(round, items),
             exception: exception(trial),
@@ -126,6 +131,17 @@ fn weakening_setting(Trial { lab, trace, .. }: &Trial) -> Option<Message> {
         (_, 0) => message!("history-no-retries"),
         _ => message!("history-no-idempotence"),
     })
+}
+
+/// Names a topic that the program sends to, and from which it has read many records.
+fn feedback_loop(Trial { lab, trace, .. }: &Trial) -> Option<Message> {
+    let clients = trace.owners().flat_map(|owner| lab.programs().clients_of(owner));
+    let positions = clients.filter_map(|client| lab.consumer_state(client)).flat_map(|consumer| consumer.positions);
+    let far = positions.filter(|(_, offset)| offset.is_some_and(|offset| offset > REPEATS_MAX as i64));
+    let read = Vec::from_iter(far.map(|(partition, _)| partition.topic));
+    let written = trace.steps.iter().flat_map(|step| step.kind.topics());
+    let topic = written.filter_map(|id| lab.metadata()?.topic_by_id(id)).find(|topic| read.contains(&topic.name))?;
+    Some(message!("check-reads-own-records", topic = excerpt(&topic.name)))
 }
 
 /// As a JVM prints them.
@@ -184,6 +200,7 @@ fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
     let seconds = point.duration_max().as_ms() / 1000;
     match point.fault {
         ExerciseFault::Crash => match previous {
+            Some(after) if after == step => message!("check-crash-before-repeat", after),
             Some(after) => message!("check-crash-between", after, before = step),
             None => message!("check-crash-before", before = step),
         },

@@ -1,7 +1,8 @@
 //! Checks a reader's program for an exercise. It judges what the program does, and never reads its source.
 //!
-//! A check has one round for each data set, and one more with another schedule if the program has threads. Every limit is
-//! a count, so the verdict is the same on every machine.
+//! A check has one round for each data set. A program with threads gets one more with another schedule, and a program
+//! that commits automatically gets one with earlier commits. Every limit is a count, so the verdict is the same on every
+//! machine.
 //!
 //! | file | contents |
 //! |---|---|
@@ -57,6 +58,8 @@ pub(crate) struct Checker {
     rounds: usize,
     runs: RunCounts,
     is_threaded: bool,
+    /// The program's consumer commits automatically, and the exercise has crashes.
+    risks_auto_commit: bool,
     /// Of a run without faults that has passed all the same.
     uncaught: Option<Message>,
 }
@@ -76,6 +79,7 @@ impl Checker {
             rounds: 1,
             runs: RunCounts::default(),
             is_threaded: false,
+            risks_auto_commit: false,
             uncaught: None,
         })
     }
@@ -83,7 +87,8 @@ impl Checker {
     /// How many runs have passed, and how many there may be in all.
     #[cfg(target_arch = "wasm32")]
     pub fn progress(&self) -> (usize, usize) {
-        let later_rounds = self.data_sets.len() + usize::from(self.is_threaded) - self.rounds;
+        let rounds = self.data_sets.len() + usize::from(self.is_threaded) + usize::from(self.risks_auto_commit);
+        let later_rounds = rounds - self.rounds;
         (self.runs.total(), self.runs.total() + self.round.runs_left(later_rounds))
     }
 
@@ -110,6 +115,8 @@ impl Checker {
             }
             if trial.points.is_empty() {
                 self.is_threaded |= trial.trace.is_threaded;
+                self.risks_auto_commit |=
+                    trial.trace.commits_automatically && self.round.exercise.faults.contains(&ExerciseFault::Crash);
                 self.uncaught = self.uncaught.take().or_else(|| failure::uncaught(trial));
             }
             if !self.round.start_next_run(&self.first_faults) && !self.start_next_round()? {
@@ -121,9 +128,13 @@ impl Checker {
 
     /// False if the round that has passed was the last.
     fn start_next_round(&mut self) -> Result<bool, RunError> {
-        let (data_set, kind) = match (self.data_sets.get(self.rounds), self.data_sets.get(self.rounds - 1)) {
-            (Some(next), _) => (next, RoundKind::OtherData),
-            (None, Some(last)) if self.is_threaded => (last, RoundKind::OtherSchedule),
+        let (data_set, kind) = match (self.data_sets.get(self.rounds), self.data_sets.last(), self.round.kind) {
+            (Some(next), ..) => (next, RoundKind::OtherData),
+            (.., RoundKind::DueAutoCommit) => return Ok(false),
+            (_, Some(last), RoundKind::First | RoundKind::OtherData) if self.is_threaded => {
+                (last, RoundKind::OtherSchedule)
+            }
+            (_, Some(last), _) if self.risks_auto_commit => (last, RoundKind::DueAutoCommit),
             _ => return Ok(false),
         };
         self.round = Round::new(data_set.clone(), kind)?;

@@ -105,6 +105,10 @@ impl Point {
         commits.any(|commit| commit.items.iter().any(|item| step.items.contains(item)))
     }
 
+    pub fn follows_commit(&self) -> bool {
+        self.previous.as_ref().is_some_and(|step| step.kind.commits_offsets())
+    }
+
     pub fn is_one_of(&self, faults: &[ExerciseFault]) -> bool {
         faults.contains(&self.fault) || (self.is(Variation::LongFailover) && faults.contains(&ExerciseFault::Expiry))
     }

@@ -1,4 +1,4 @@
-//! The runs with one data set and one schedule of threads.
+//! The runs with one data set and one timing of threads and automatic commits.
 //!
 //! The first run has no faults, and lists the program's steps. Each further run branches from one of its keyframes, and
 //! injects a fault at a step. In a check's first round, seeded pairs of faults follow. Each round ends with a rebalance
@@ -11,7 +11,7 @@ use super::points::{Point, Variation, points};
 use super::step::Step;
 use super::trial::{Status, Trial};
 use crate::experiment::exercise::{DataSet, Exercise, ExerciseFault};
-use crate::experiment::{Experiment, KnobValue};
+use crate::experiment::{Experiment, JavaFault, KnobValue};
 use crate::history::unplayable::RunError;
 use crate::lab::Lab;
 use crate::node::Rng;
@@ -41,9 +41,31 @@ pub(super) enum RoundKind {
     First,
     OtherData,
     OtherSchedule,
+    /// In a long run the interval of the automatic commit ends at any poll. A short run would never see that.
+    DueAutoCommit,
 }
 
 impl RoundKind {
+    fn timing(self) -> Option<JavaFault> {
+        match self {
+            RoundKind::First | RoundKind::OtherData => None,
+            RoundKind::OtherSchedule => Some(JavaFault::Jitter),
+            RoundKind::DueAutoCommit => Some(JavaFault::AutoCommit),
+        }
+    }
+
+    fn points(self, fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<Point> {
+        match (self, fault) {
+            (RoundKind::DueAutoCommit, ExerciseFault::Crash) => {
+                let crashes = points(fault, steps, POINTS_MAX).into_iter();
+                crashes.filter(Point::follows_commit).take(LATER_POINTS_MAX).collect()
+            }
+            // Only a crash makes the moment of a commit matter.
+            (RoundKind::DueAutoCommit, _) => Vec::new(),
+            _ => points(fault, steps, self.points_max(fault)),
+        }
+    }
+
     fn points_max(self, fault: ExerciseFault) -> usize {
         match self {
             RoundKind::First => POINTS_MAX,
@@ -82,7 +104,7 @@ impl Round {
         let (experiment, exercise) = (Arc::new(experiment), Arc::new(exercise));
         let mut lab = Lab::create(Arc::clone(&experiment), None).map_err(RunError::Config)?;
         while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
-        let trial = Trial::new(lab, Arc::clone(&exercise), kind == RoundKind::OtherSchedule);
+        let trial = Trial::new(lab, Arc::clone(&exercise), kind.timing());
         Ok(Round {
             rng: Rng::new(experiment.seed).fork("checker"),
             keyframes: vec![trial.clone()],
@@ -135,7 +157,7 @@ impl Round {
     /// False if the run that has passed was the last.
     pub fn start_next_run(&mut self, first_faults: &[ExerciseFault]) -> bool {
         let steps = self.trial.trace.steps.as_slice().into();
-        let of_kind = |fault: &ExerciseFault| points(*fault, &steps, self.kind.points_max(*fault));
+        let of_kind = |fault: &ExerciseFault| self.kind.points(*fault, &steps);
         let all = || self.exercise.faults.iter().flat_map(of_kind).filter(|point| self.trial.can_inject(point));
         match self.trial.points.as_slice() {
             [] => {
@@ -172,8 +194,7 @@ impl Round {
         }
         let mut crashes = points(ExerciseFault::Crash, steps, POINTS_MAX);
         crashes.retain(|crash| crash.begins() > rebalance.at);
-        let follows_commit = |crash: &&Point| crash.previous.as_ref().is_some_and(|step| step.kind.commits_offsets());
-        let usual = crashes.iter().find(follows_commit).or(crashes.last()).filter(|_| chosen == 0);
+        let usual = crashes.iter().find(|crash| crash.follows_commit()).or(crashes.last()).filter(|_| chosen == 0);
         let crash = crashes.iter().find(|crash| crash.is_after_its_commit()).or(usual)?;
         Some(vec![rebalance.clone(), crash.clone()])
     }

@@ -70,6 +70,8 @@ pub(super) struct ProgramTrace {
     pub unhandled: Peak,
     pub parallel: Peak,
     pub is_threaded: bool,
+    /// It has polled records with `enable.auto.commit`.
+    pub commits_automatically: bool,
     /// How many times a process has started.
     pub starts: usize,
     /// The exception that an executor's task threw last.
@@ -198,6 +200,10 @@ impl ProgramTrace {
                 if !operations.clone().any(|(operation, _)| matches!(operation, Operation::Polled(_))) {
                     self.add_positions(process, event);
                 }
+            }
+            if operations.clone().any(|(it, _)| matches!(it, Operation::Polled(records) if !records.is_empty())) {
+                let mut consumers = programs.clients_of(owner).filter_map(|client| lab.consumer_state(client));
+                self.commits_automatically |= consumers.any(|consumer| consumer.auto_commit.is_some());
             }
             operations.for_each(|(operation, line)| self.add_operation(process, operation, now, line));
             if programs.uncommitted_writes(owner).is_empty() {

@@ -210,6 +210,8 @@ words! {
         ThrowOnce = "throw-once",
         /// From now on, also after a restart, its threads wait for random times between lines, as on a busy machine.
         Jitter = "jitter",
+        /// From now on, also after a restart, a consumer's automatic commit is due after each poll that returns records.
+        AutoCommit = "auto-commit",
     }
 }
 

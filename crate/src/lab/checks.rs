@@ -188,7 +188,8 @@ impl<'a> Checks<'a> {
             Control::Java { name, fault } => {
                 let client = self.scenario.client_named(name)?;
                 ensure(self.scenario.experiment().java_program(name).is_some(), || message!("control-not-java", name))?;
-                let applies = *fault == JavaFault::Jitter || self.scenario.programs.lifecycle(client).is_running;
+                let outlasts_restart = matches!(fault, JavaFault::Jitter | JavaFault::AutoCommit);
+                let applies = outlasts_restart || self.scenario.programs.lifecycle(client).is_running;
                 ensure(applies, || message!("control-restart-first", name))
             }
             Control::Console { terminal, line } | Control::ConsoleWithoutDelays { terminal, line } => {

@@ -204,7 +204,7 @@ impl Execution<'_> {
         let of_client = match fault {
             JavaFault::Pause => Fault::Stop,
             JavaFault::Resume => Fault::Continue,
-            JavaFault::Throw | JavaFault::ThrowOnce | JavaFault::Jitter => return,
+            JavaFault::Throw | JavaFault::ThrowOnce | JavaFault::Jitter | JavaFault::AutoCommit => return,
         };
         for client in programs.clients_of(owner).filter(|client| !programs.is_down(*client)) {
             cluster.inject(of_client(cluster.clients()[client]), self.event);

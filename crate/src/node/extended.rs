@@ -89,12 +89,15 @@ pub enum ExtendedCommand {
     EnforceRebalance {
         reason: String,
     },
+    /// Ends the current `auto.commit.interval.ms`, so that the next poll commits. No reply.
+    ExpireAutoCommit,
 }
 
 impl Command {
     /// Whether it only connects a client to the Java classes, and is no call of the application.
     pub(crate) fn is_internal(&self) -> bool {
-        matches!(self, Command::Extended(ExtendedCommand::WatchLog | ExtendedCommand::SuspendNetwork(_)))
+        use ExtendedCommand::{ExpireAutoCommit, SuspendNetwork, WatchLog};
+        matches!(self, Command::Extended(WatchLog | SuspendNetwork(_) | ExpireAutoCommit))
     }
 }
 

@@ -86,8 +86,8 @@ pub(super) struct Trial {
 }
 
 impl Trial {
-    /// `lab` is at t = 0.
-    pub fn new(lab: Lab, exercise: Arc<Exercise>, has_jitter: bool) -> Trial {
+    /// `lab` is at t = 0. `timing` applies to the whole run.
+    pub fn new(lab: Lab, exercise: Arc<Exercise>, timing: Option<JavaFault>) -> Trial {
         let mut trial = Trial {
             awaits_exit: lab.experiment().java_program(&exercise.client).is_some_and(|program| !program.is_endless),
             points: Vec::new(),
@@ -107,8 +107,8 @@ impl Trial {
         let name = trial.exercise.client.clone();
         trial.trace.active_at = trial.now();
         trial.trace.follow(trial.client_named(&name).unwrap_or(0));
-        if has_jitter {
-            trial.plan(trial.now() + LEAD, Control::Java { name, fault: JavaFault::Jitter });
+        if let Some(fault) = timing {
+            trial.plan(trial.now() + LEAD, Control::Java { name, fault });
         }
         trial
     }

@@ -68,6 +68,10 @@ impl Consumer {
                 .with_group(outbox, |group, cx| group.enforce_rebalance(&reason, cx))
                 .map(|()| Some(Reply::Done))
                 .ok_or_else(|| illegal_state("Tried to force a rebalance but consumer does not have a group.")),
+            ExtendedCommand::ExpireAutoCommit => {
+                self.with_group(outbox, |group, cx| group.expire_auto_commit(cx));
+                Ok(None)
+            }
             ExtendedCommand::WatchLog | ExtendedCommand::PrepareSend { .. } | ExtendedCommand::SendOffsets { .. } => {
                 Err(illegal_state("Not a command for a consumer"))
             }

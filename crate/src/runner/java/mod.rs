@@ -29,7 +29,7 @@ use crate::experiment::java::{Compilation, executable, schedule_generation};
 use crate::experiment::{Experiment, JavaFault};
 use crate::java::{Clock, CompileError, Exit, Host, Location, Machine, Stream};
 use crate::message::{Message, message};
-use crate::node::{CallId, Duration, ExtendedReply, Instant, Reply, Rng, earliest};
+use crate::node::{CallId, Command, Duration, ExtendedCommand, ExtendedReply, Instant, Reply, Rng, earliest};
 use crate::script::program::JavaProgram;
 
 /// How long the shutdown hooks may take: twice the timeout of a consumer's `close()`.
@@ -61,6 +61,8 @@ pub(super) struct Java {
     /// The reader has added it. It is no part of the experiment's result.
     is_added: bool,
     has_jitter: bool,
+    /// See [`JavaFault::AutoCommit`].
+    expires_auto_commit: bool,
     state: State,
     /// Why it has exited with an error, each time.
     errors: Vec<Message>,
@@ -111,6 +113,7 @@ impl Java {
             compiled,
             is_added,
             has_jitter: false,
+            expires_auto_commit: false,
             state: State::New,
             errors: Vec::new(),
             output: Output::default(),
@@ -275,6 +278,9 @@ impl Program for Java {
                 None => {}
             };
         }
+        if self.expires_auto_commit && matches!(reply, Reply::Polled { records, .. } if !records.is_empty()) {
+            cx.order_to(client, Command::Extended(ExtendedCommand::ExpireAutoCommit));
+        }
         self.activity.replied(client, call, reply, cx.now);
         if let Some(operation) = Operation::of_reply(call, reply) {
             operation.note(None, cx);
@@ -316,6 +322,7 @@ impl Program for Java {
     fn inject(&mut self, fault: JavaFault) {
         match (fault, &mut self.state) {
             (JavaFault::Jitter, _) => self.has_jitter = true,
+            (JavaFault::AutoCommit, _) => self.expires_auto_commit = true,
             (JavaFault::Throw, State::Running(jvm)) => jvm.host.failing_call = FailingCall::Next(FAILURES_MAX),
             (JavaFault::ThrowOnce, State::Running(jvm)) => jvm.host.failing_call = FailingCall::Next(1),
             (JavaFault::Pause | JavaFault::Resume, State::Running(jvm)) => jvm.is_paused = fault == JavaFault::Pause,

@@ -107,6 +107,10 @@ impl Group {
         self.commits.next_periodic_ms
     }
 
+    pub fn expire_auto_commit(&mut self, cx: &Context<'_, '_>) {
+        self.commits.next_periodic_ms = cx.outbox.now_ms();
+    }
+
     pub fn is_active(&self) -> bool {
         self.member.is_active()
     }
