@@ -36,7 +36,7 @@ export function verdictView(exercise: Exercise, editing: Editing, language: Lang
         ${editing.runText === result.text ? text.passedOtherRuns : text.passedOtherCode}
       </div>`;
     return html`<div class="verdict passed" tabindex="0">
-      <p><b>${text.passed}</b> ${summary[language]}</p>
+      <p><b>${text.passed}</b> ${withInlineCode(summary[language])}</p>
       <p>${withInlineCode(view.explanation[language])}</p>
     </div>`;
   }
@@ -52,7 +52,7 @@ export function verdictView(exercise: Exercise, editing: Editing, language: Lang
     <p>
       ${editing.button(label, show)}
       ${replacedActions ? editing.button(text.replayLink, () => exercise.replayLink(replacedActions), "link") : nothing}
-      <span>${isEdited ? text.edited : replacedActions ? text.foundAgain : summary[language]}</span>
+      <span>${isEdited ? text.edited : replacedActions ? text.foundAgain : withInlineCode(summary[language])}</span>
     </p>
     <ol>
       ${failure.history.map((sentence) => html`<li>${withInlineCode(sentence[language])}</li>`)}
