@@ -40,7 +40,8 @@ const faultsOf = ({ causes }: Failure): string[] =>
     Object.keys(CAUSES).filter((fault) => CAUSES[fault]?.test(en.replace("A second fault followed. ", ""))),
   );
 
-function assertReplays(exercise: Exercise, text: string, { actions, us, faults }: Failure): void {
+function assertReplays(exercise: Pick<Exercise, "bytes" | "program">, text: string, failure: Failure): void {
+  const { actions, us, faults } = failure;
   const session = openProgram(exercise, text, actions);
   const { unapplied, stopped } = session.work(Infinity);
   assert.deepEqual({ unapplied, stopped }, { unapplied: [], stopped: undefined });
@@ -50,8 +51,9 @@ function assertReplays(exercise: Exercise, text: string, { actions, us, faults }
   assert.equal(session.position().us, us);
   const linked = session.linkedFaults(actions);
   for (const fault of faults) assert.ok(linked.includes(fault), `an earlier link would not tell ${fault}`);
-  // The first action selects the data set.
-  assert.deepEqual(session.linkActions(), [...session.programActions(exercise.program, text), ...actions.slice(1)]);
+  // A link has the data set apart from its actions.
+  const interventions = actions.filter((action) => !action.startsWith("knob."));
+  assert.deepEqual(session.linkActions(), [...session.programActions(exercise.program, text), ...interventions]);
   session.free();
 }
 
@@ -196,7 +198,7 @@ describe("a program that forwards records", () => {
   const source = `topic = [{ name = "orders" }, { name = "invoices" }]
     client = [
       { name = "Shop", kind = "producer", program = "repeat 3:\\n  await send(orders, order-{i})" },
-      { name = "Billing", kind = "consumer", endless = true, java = "consumer.close();" },
+      { name = "Billing", kind = "consumer", endless = true, tables = ["seen"], java = "consumer.close();" },
     ]
     [exercise]
     client = "Billing"
@@ -220,17 +222,76 @@ describe("a program that forwards records", () => {
     assert.match(summary.en, /the automatic commit was due/);
     assert.match(failure.problem.en, /^invoice-\d was lost/);
     assert.match(failure.causes[0]?.en ?? "", /^The process crashed after the consumer committed .* automatically/);
-    const { unapplied, stopped } = openProgram(exercise, text, failure.actions).work(Infinity);
-    assert.deepEqual({ unapplied, stopped }, { unapplied: [], stopped: undefined });
+    assertReplays(exercise, text, failure);
   });
 
   test("passes with automatic commits if it waits for each send", () => {
     assert.equal(check(exercise, forwards(subscribe, ".get()")).failure, undefined);
   });
 
+  test("is told of a crash between two steps that have the same description", () => {
+    const marksFirst = `props.put("auto.offset.reset", "earliest");
+      ${subscribe}
+      while (running) for (var order : consumer.poll(Duration.ofMillis(500))) {
+        String invoice = order.value().replace("order", "invoice");
+        if (db.contains("seen", invoice)) continue;
+        for (String state : List.of("new", "sending")) db.put("seen", invoice, state);
+        producer.send(new ProducerRecord<>("invoices", invoice)).get();
+      }`;
+    const cause = check(exercise, marksFirst).failure?.causes[0];
+    assert.match(cause?.en ?? "", /^The process crashed after line 6 .*, before that step was repeated/);
+  });
+
   test("is told that it reads its own records", () => {
     const { failure } = check(exercise, forwards("", ".get()"));
     assert.match(failure?.problem.en ?? "", /^The program reads invoices, to which it also sends/);
+  });
+});
+
+describe("a program that keeps its rejected sends in a table", () => {
+  const exerciseWith = (prefix: string) => {
+    const source = `topic = [{ name = "orders" }, { name = "messages" }]
+      client = [
+        { name = "Shop", kind = "producer", program = "repeat 4:\\n  await send(orders, order-{i})" },
+        { name = "Notifier", kind = "consumer", endless = true, tables = ["unsent"], java = "consumer.close();" },
+      ]
+      [exercise]
+      client = "Notifier"
+      task = "Send a message for each order, or keep it in the table."
+      faults = ["crash", "reject"]
+      [[exercise.requirement]]
+      kind = "all-in"
+      items.values = ${JSON.stringify([0, 1, 2, 3].map((number) => `${prefix}-${number}`))}
+      in = { topic = "messages", table = "unsent" }
+      text = "{item} was lost."`;
+    return { bytes: compile("notify", "notify.toml", source), program: "Notifier" };
+  };
+  const keep = 'for (String message : rejected) db.insert("unsent", message, "rejected");';
+  const commit = "consumer.commitSync();";
+  const notifies = (prefix: string, ...end: string[]): string => `
+    props.putAll(Map.of("auto.offset.reset", "earliest", "enable.auto.commit", "false"));
+    consumer.subscribe(List.of("orders"));
+    while (running) {
+      List<String> rejected = new ArrayList<>();
+      for (var order : consumer.poll(Duration.ofMillis(500))) {
+        String message = order.value().replace("order", "${prefix}");
+        try { producer.send(new ProducerRecord<>("messages", message)).get(); }
+        catch (ExecutionException e) { rejected.add(message); }
+      }
+      ${end.join("\n")}
+    }`;
+
+  for (const prefix of ["order", "message"])
+    test(`fails if it commits before it has kept ${prefix}-N`, () => {
+      const [exercise, text] = [exerciseWith(prefix), notifies(prefix, commit, keep)];
+      const failure = check(exercise, text).failure ?? assert.fail("it passes");
+      assert.deepEqual(faultsOf(failure), ["reject", "crash"]);
+      assert.match(failure.problem.en, new RegExp(`^${prefix}-\\d was lost`));
+      assertReplays(exercise, text, failure);
+    });
+
+  test("passes if it commits last", () => {
+    assert.equal(check(exerciseWith("message"), notifies("message", keep, commit)).failure, undefined);
   });
 });
 

@@ -85,7 +85,7 @@ impl Failure {
             });
         }
         let is_endless = repeated.is_some() || matches!(problem, Problem::TooManyEvents(_) | Problem::NeverIdle);
-        let mut feedback = feedback_loop(trial).filter(|_| is_endless && last_fault.is_none());
+        let mut feedback = if is_endless && last_fault.is_none() { feedback_loop(trial) } else { None };
         // The usual advice about a poll's timeout would not help.
         let described = feedback.take_if(|_| matches!(problem, Problem::TooManyEvents(None)));
         causes.extend(feedback);
@@ -121,10 +121,9 @@ fn history(Round { trial, baseline, .. }: &Round, items: &[String]) -> Vec<Messa
 }
 
 /// The one by which the program's producer gives up a guarantee of Kafka's defaults.
-fn weakening_setting(Trial { lab, trace, .. }: &Trial) -> Option<Message> {
-    let clients = trace.owners().flat_map(|owner| lab.programs().clients_of(owner));
-    let config =
-        clients.filter_map(|client| lab.running_client(client)?.producer_config()).find(|it| !it.idempotence)?;
+fn weakening_setting(trial: &Trial) -> Option<Message> {
+    let mut configs = trial.clients().filter_map(|client| trial.lab.running_client(client)?.producer_config());
+    let config = configs.find(|config| !config.idempotence)?;
     Some(match (config.acks, config.retries) {
         (0, _) => message!("history-acks-0"),
         (1, _) => message!("history-acks-1"),
@@ -134,9 +133,8 @@ fn weakening_setting(Trial { lab, trace, .. }: &Trial) -> Option<Message> {
 }
 
 /// Names a topic that the program sends to, and from which it has read many records.
-fn feedback_loop(Trial { lab, trace, .. }: &Trial) -> Option<Message> {
-    let clients = trace.owners().flat_map(|owner| lab.programs().clients_of(owner));
-    let positions = clients.filter_map(|client| lab.consumer_state(client)).flat_map(|consumer| consumer.positions);
+fn feedback_loop(trial @ Trial { lab, trace, .. }: &Trial) -> Option<Message> {
+    let positions = trial.consumers().flat_map(|consumer| consumer.positions);
     let far = positions.filter(|(_, offset)| offset.is_some_and(|offset| offset > REPEATS_MAX as i64));
     let read = Vec::from_iter(far.map(|(partition, _)| partition.topic));
     let written = trace.steps.iter().flat_map(|step| step.kind.topics());

@@ -116,7 +116,7 @@ impl Checker {
             if trial.points.is_empty() {
                 self.is_threaded |= trial.trace.is_threaded;
                 self.risks_auto_commit |=
-                    trial.trace.commits_automatically && self.round.exercise.faults.contains(&ExerciseFault::Crash);
+                    self.round.commits_automatically && self.round.exercise.faults.contains(&ExerciseFault::Crash);
                 self.uncaught = self.uncaught.take().or_else(|| failure::uncaught(trial));
             }
             if !self.round.start_next_run(&self.first_faults) && !self.start_next_round()? {

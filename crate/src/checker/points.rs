@@ -99,10 +99,11 @@ impl Point {
     }
 
     /// Whether its step works on a record whose offset has been committed already, so that a crash may lose it.
+    /// The step may have another name for the record. That is known only if no other record is in work.
     pub fn is_after_its_commit(&self) -> bool {
         let mut commits = self.run.iter().filter(|it| it.kind == StepKind::CommitOffsets && it.at < self.at);
         let Some(step) = self.step.as_ref().filter(|step| !step.kind.commits_offsets()) else { return false };
-        commits.any(|commit| commit.items.iter().any(|item| step.items.contains(item)))
+        commits.any(|commit| step.is_all_committed || commit.items.iter().any(|item| step.items.contains(item)))
     }
 
     pub fn follows_commit(&self) -> bool {

@@ -1,8 +1,8 @@
 //! The runs with one data set and one timing of threads and automatic commits.
 //!
 //! The first run has no faults, and lists the program's steps. Each further run branches from one of its keyframes, and
-//! injects a fault at a step. In a check's first round, seeded pairs of faults follow. Each round ends with a rebalance
-//! that a crash follows, if the exercise has both kinds.
+//! injects a fault at a step. In a check's first round, seeded pairs of faults follow. Each round ends with the pairs that
+//! chance must not miss: a fault that has made the program commit too early, and a crash after that commit.
 
 use std::sync::Arc;
 
@@ -30,8 +30,8 @@ const SHUTDOWNS_IN_FAILING_CALL: usize = 3;
 const SHUTDOWNS_IN_NEXT_CALL: usize = 2;
 /// No further pair is tried after they have had this many events, so that a program that polls often is checked in time.
 const EVENTS_OF_PAIRS_MAX: u64 = 50_000;
-/// Of each round. Each run with a rebalance gives at most one.
-const CRASHES_AFTER_REBALANCE_MAX: usize = 4;
+/// Of each round and each kind of first fault. Each run with a single fault gives at most one.
+const FOLLOWING_CRASHES_MAX: usize = 4;
 const KEYFRAMES_MAX: usize = 32;
 /// A larger program is replayed from an earlier keyframe.
 const KEYFRAME_BYTES_MAX: usize = 4 << 20;
@@ -84,6 +84,8 @@ pub(super) struct Round {
     pub trial: Trial,
     /// Of the run without faults, once it has passed.
     pub baseline: History,
+    /// In the run without faults, the program has had a consumer with partitions and `enable.auto.commit`.
+    pub commits_automatically: bool,
     exits: bool,
     /// Of the run without faults, oldest first.
     keyframes: Vec<Trial>,
@@ -93,8 +95,8 @@ pub(super) struct Round {
     passed: Vec<(Point, Vec<Point>)>,
     /// The pairs that were chosen, as indices into `passed` and its points.
     pairs: Vec<(usize, usize)>,
-    /// The pairs of a rebalance and a crash that are still to be tried.
-    crashes_after_rebalance: Vec<Vec<Point>>,
+    /// The pairs of a fault and a crash after a commit that are still to be tried, the next one last.
+    following_crashes: Vec<Vec<Point>>,
     rng: Rng,
     events_of_pairs: u64,
 }
@@ -109,11 +111,12 @@ impl Round {
             rng: Rng::new(experiment.seed).fork("checker"),
             keyframes: vec![trial.clone()],
             baseline: History::default(),
+            commits_automatically: false,
             exits: false,
             untried: Vec::new(),
             passed: Vec::new(),
             pairs: Vec::new(),
-            crashes_after_rebalance: Vec::new(),
+            following_crashes: Vec::new(),
             events_of_pairs: 0,
             kind,
             exercise,
@@ -129,7 +132,7 @@ impl Round {
         let sampled: usize = self.exercise.faults.iter().map(|fault| RoundKind::OtherData.points_max(*fault)).sum();
         let singles = if self.trial.points.is_empty() { sampled } else { self.untried.len() };
         let pairs = if self.kind == RoundKind::First { PAIRS_MAX - self.pairs.len() } else { 0 };
-        1 + singles + pairs + self.crashes_after_rebalance.len() + later_rounds * (1 + sampled)
+        1 + singles + pairs + self.following_crashes.len() + later_rounds * (1 + sampled)
     }
 
     /// Whether the first round has yet to pass a run with only this kind of fault.
@@ -141,15 +144,16 @@ impl Round {
     pub fn advance(&mut self) -> Status {
         self.events_of_pairs += u64::from(!self.pairs.is_empty());
         let (steps, status) = (self.trial.trace.steps.len(), self.trial.advance());
-        if self.trial.trace.steps.len() > steps {
+        if self.trial.trace.steps.len() > steps && self.trial.points.is_empty() {
+            self.commits_automatically |=
+                self.trial.consumers().any(|consumer| consumer.auto_commit.is_some() && !consumer.positions.is_empty());
             self.keep_keyframe();
         }
         status
     }
 
     fn keep_keyframe(&mut self) {
-        let has_room = self.trial.points.is_empty() && self.keyframes.len() < KEYFRAMES_MAX;
-        if has_room && self.trial.lab.programs().clone_bytes() <= KEYFRAME_BYTES_MAX {
+        if self.keyframes.len() < KEYFRAMES_MAX && self.trial.lab.programs().clone_bytes() <= KEYFRAME_BYTES_MAX {
             self.keyframes.push(self.trial.clone());
         }
     }
@@ -174,29 +178,33 @@ impl Round {
             }
             _ => {}
         }
-        self.crashes_after_rebalance.extend(self.crash_after_rebalance(&steps));
+        if let Some(pair) = self.following_crash(&steps) {
+            // Their order must not depend on which kind was tried first.
+            let index = self.following_crashes.partition_point(|other| other[0].fault <= pair[0].fault);
+            self.following_crashes.insert(index, pair);
+        }
         let next = self.untried.pop().map(|point| vec![point]).or_else(|| self.choose_pair());
-        let Some(points) = next.or_else(|| self.crashes_after_rebalance.pop()) else { return false };
+        let Some(points) = next.or_else(|| self.following_crashes.pop()) else { return false };
         let earlier = self.keyframes.partition_point(|keyframe| keyframe.now() < points[0].begins());
         self.trial = self.keyframes[earlier.saturating_sub(1)].with_faults(points, self.exits);
         true
     }
 
-    /// For a run with only a rebalance. A listener may have committed records that are still in work, so the crash comes
-    /// there. Without such a place, a round's first rebalance gets a crash after the next commit, or else at its end.
-    fn crash_after_rebalance(&self, steps: &Arc<[Step]>) -> Option<Vec<Point>> {
-        let [rebalance @ Point { fault: ExerciseFault::Rebalance, .. }] = self.trial.points.as_slice() else {
-            return None;
-        };
-        let chosen = self.crashes_after_rebalance.len();
-        if !self.exercise.faults.contains(&ExerciseFault::Crash) || chosen == CRASHES_AFTER_REBALANCE_MAX {
+    /// For a run with a single fault. An error handler or a rebalance listener may have committed records that are still
+    /// in work, so the crash comes there. Without such a place, a round's first rebalance gets a crash after the next
+    /// commit, or else at its end.
+    fn following_crash(&self, steps: &Arc<[Step]>) -> Option<Vec<Point>> {
+        let [first] = self.trial.points.as_slice() else { return None };
+        let chosen = self.following_crashes.iter().filter(|pair| pair[0].fault == first.fault).count();
+        if !self.exercise.faults.contains(&ExerciseFault::Crash) || chosen == FOLLOWING_CRASHES_MAX {
             return None;
         }
         let mut crashes = points(ExerciseFault::Crash, steps, POINTS_MAX);
-        crashes.retain(|crash| crash.begins() > rebalance.at);
-        let usual = crashes.iter().find(|crash| crash.follows_commit()).or(crashes.last()).filter(|_| chosen == 0);
-        let crash = crashes.iter().find(|crash| crash.is_after_its_commit()).or(usual)?;
-        Some(vec![rebalance.clone(), crash.clone()])
+        crashes.retain(|crash| crash.begins() > first.at);
+        let is_first_rebalance = first.fault == ExerciseFault::Rebalance && chosen == 0;
+        let usual = crashes.iter().find(|crash| crash.follows_commit()).or(crashes.last());
+        let crash = crashes.iter().find(|crash| crash.is_after_its_commit()).or(usual.filter(|_| is_first_rebalance))?;
+        Some(vec![first.clone(), crash.clone()])
     }
 
     fn choose_pair(&mut self) -> Option<Vec<Point>> {

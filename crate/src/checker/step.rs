@@ -20,6 +20,8 @@ pub(super) struct Step {
     pub line: Option<u32>,
     /// The values of the records that it concerns, or the keys of the rows.
     pub items: Vec<String>,
+    /// The process has polled records, and has committed all of them.
+    pub is_all_committed: bool,
     pub request: Option<Request>,
 }
 

@@ -22,6 +22,7 @@ struct Process {
     /// Each record once.
     polled: Vec<Record>,
     handled: Vec<Record>,
+    /// A part of `polled`.
     committed: Vec<Record>,
     handling: Vec<(Record, Step)>,
     is_running: bool,
@@ -70,8 +71,6 @@ pub(super) struct ProgramTrace {
     pub unhandled: Peak,
     pub parallel: Peak,
     pub is_threaded: bool,
-    /// It has polled records with `enable.auto.commit`.
-    pub commits_automatically: bool,
     /// How many times a process has started.
     pub starts: usize,
     /// The exception that an executor's task threw last.
@@ -88,7 +87,8 @@ pub(super) struct ProgramTrace {
 
 impl Process {
     fn step(&self, at: Instant, line: Option<u32>, kind: StepKind, items: Vec<String>) -> Step {
-        Step { at, owner: self.owner, kind, line, items, request: None }
+        let is_all_committed = !self.polled.is_empty() && self.committed.len() == self.polled.len();
+        Step { at, owner: self.owner, kind, line, items, is_all_committed, request: None }
     }
 
     /// Returns the values of the polled records that no earlier commit has passed, and these offsets do.
@@ -200,10 +200,6 @@ impl ProgramTrace {
                 if !operations.clone().any(|(operation, _)| matches!(operation, Operation::Polled(_))) {
                     self.add_positions(process, event);
                 }
-            }
-            if operations.clone().any(|(it, _)| matches!(it, Operation::Polled(records) if !records.is_empty())) {
-                let mut consumers = programs.clients_of(owner).filter_map(|client| lab.consumer_state(client));
-                self.commits_automatically |= consumers.any(|consumer| consumer.auto_commit.is_some());
             }
             operations.for_each(|(operation, line)| self.add_operation(process, operation, now, line));
             if programs.uncommitted_writes(owner).is_empty() {

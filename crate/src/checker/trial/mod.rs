@@ -12,6 +12,7 @@ use super::history::Incident;
 use super::points::{LEAD, Point};
 use super::requirements::{Unmet, first_unmet};
 use super::trace::ProgramTrace;
+use crate::client::ConsumerState;
 use crate::experiment::exercise::{Exercise, Requirement};
 use crate::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
 use crate::history::run::Intervention;
@@ -134,6 +135,15 @@ impl Trial {
 
     pub fn instances(&self) -> impl Iterator<Item = Lifecycle<'_>> {
         self.trace.owners().map(|owner| self.lab.programs().lifecycle(owner))
+    }
+
+    /// Those that the instances of the program have created.
+    pub fn clients(&self) -> impl Iterator<Item = usize> {
+        self.trace.owners().flat_map(|owner| self.lab.programs().clients_of(owner))
+    }
+
+    pub fn consumers(&self) -> impl Iterator<Item = ConsumerState> {
+        self.clients().filter_map(|client| self.lab.consumer_state(client))
     }
 
     pub fn has_exited(&self) -> bool {
