@@ -1,4 +1,4 @@
-//! Single requests about a cluster, each on a connection of its own: its brokers, topics, features and quorum.
+//! Single requests about a cluster, each on a connection of its own: its brokers, topics, leaders and features.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -7,17 +7,20 @@ use bytes::Bytes;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
+use crate::client::admin::requests;
 use crate::disk::Slice;
 use crate::message::{Argument, message};
 use crate::node::{Address, TopicPartition};
 use crate::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
+use crate::wire::messages::list_offsets::ListOffsetsResponse;
 use crate::wire::messages::metadata::{
     MetadataRequest, MetadataRequestTopic, MetadataResponse, MetadataResponsePartition,
 };
-use crate::wire::{Message, RequestHeader, decode_response, encode_request};
+use crate::wire::{ErrorCode, Message, RequestHeader, decode_response, encode_request};
 
 /// Served by every Kafka from 2.4 on.
 const METADATA_VERSION: i16 = 9;
+const LIST_OFFSETS_VERSION: i16 = 5;
 /// The first version that includes features.
 const API_VERSIONS_VERSION: i16 = 3;
 
@@ -25,6 +28,9 @@ const API_VERSIONS_VERSION: i16 = 3;
 const RESPONSE_BYTES_MAX: u32 = 64 * 1024 * 1024;
 
 const REQUEST_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(5);
+
+/// Between two probes that wait for the same thing.
+pub const INTERVAL: std::time::Duration = std::time::Duration::from_millis(50);
 
 /// The addresses of the registered, unfenced brokers, by id.
 pub async fn brokers(bootstrap: &str) -> io::Result<BTreeMap<i32, Address>> {
@@ -42,6 +48,35 @@ pub async fn partition(broker: &str, partition: &TopicPartition) -> io::Result<O
     let topic = MetadataRequestTopic { name: Some(partition.topic.clone()), ..Default::default() };
     let topics = metadata(broker, Some(vec![topic])).await?.topics.into_iter();
     Ok(topics.flat_map(|topic| topic.partitions).find(|found| found.partition_index == partition.partition))
+}
+
+/// Whether the topics' leaders accept requests for their partitions. Kafka lists the leader of a new partition before
+/// that broker has created the log.
+pub async fn leaders_serve(bootstrap: &str, topics: &[String]) -> io::Result<bool> {
+    let is_pending = |error_code| ErrorCode(error_code).is_retriable();
+    let wanted = topics.iter().map(|name| MetadataRequestTopic { name: Some(name.clone()), ..Default::default() });
+    let MetadataResponse { brokers, topics, .. } = metadata(bootstrap, Some(wanted.collect())).await?;
+    if topics.iter().any(|topic| is_pending(topic.error_code)) {
+        return Ok(false);
+    }
+    for broker in brokers {
+        let mut partitions = Vec::new();
+        for topic in &topics {
+            let name = topic.name.clone().unwrap_or_default();
+            let led = topic.partitions.iter().filter(|partition| partition.leader_id == broker.node_id);
+            partitions.extend(led.map(|it| TopicPartition { topic: name.clone(), partition: it.partition_index }));
+        }
+        if partitions.is_empty() {
+            continue;
+        }
+        let request = requests::list_offsets(&partitions, requests::EARLIEST, 0);
+        let address = format!("{}:{}", broker.host, broker.port);
+        let response: ListOffsetsResponse = send_request(&address, LIST_OFFSETS_VERSION, &request).await?;
+        if response.topics.iter().flat_map(|topic| &topic.partitions).any(|found| is_pending(found.error_code)) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 async fn metadata(bootstrap: &str, topics: Option<Vec<MetadataRequestTopic>>) -> io::Result<MetadataResponse> {

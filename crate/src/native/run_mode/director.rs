@@ -12,9 +12,10 @@ use crate::experiment::Party;
 use crate::lab::{RUN_MAX, WARM_UP_MAX};
 use crate::message::{Message, message};
 use crate::native::os::StopSignals;
+use crate::native::probe;
 use crate::native::proxy::{FaultTriggered, Proxies};
 use crate::native::shell::Clock;
-use crate::node::{Duration, Instant, earliest};
+use crate::node::{AdminCommand, Command, Duration, Instant, earliest};
 use crate::ordered::BTreeMap;
 use crate::runner::{FaultStep, FaultStepKind, Order, ProcessIds, Programs};
 use crate::sim::{Fault, ProcessId};
@@ -118,7 +119,9 @@ impl Director {
     ) -> Result<Clients, RunError> {
         let mut clients = Clients::start(&self.programs, cluster.bootstrap_servers(), proxies, self.seed, self.clock)?;
         self.programs.warm_up(&mut self.orders);
+        let topics = created_topics(&self.orders);
         let warm_up_limit = self.clock.now().mono + WARM_UP_MAX;
+        let not_ready = || RunError::Failed(message!("run-mode-topics-not-ready"));
         while !self.programs.is_warm() {
             progress.update(&self.programs, self.clock.now().mono);
             self.step(&mut clients, proxies, cluster, events, warm_up_limit).await?;
@@ -128,8 +131,16 @@ impl Director {
                 return Err(RunError::Failed(Message::verbatim(&failure.client).with_detail(what)));
             }
             if self.clock.now().mono >= warm_up_limit {
-                return Err(RunError::Failed(message!("run-mode-topics-not-ready")));
+                return Err(not_ready());
             }
+        }
+        // A first request that is refused and retried would shift every fault that counts requests.
+        let servers = cluster.bootstrap_servers();
+        while !topics.is_empty() && !probe::leaders_serve(&servers, &topics).await.unwrap_or(false) {
+            if self.clock.now().mono >= warm_up_limit {
+                return Err(not_ready());
+            }
+            tokio::time::sleep(probe::INTERVAL).await;
         }
         Ok(clients)
     }
@@ -209,6 +220,15 @@ impl Director {
             cluster.inject(node, fault);
         }
     }
+}
+
+/// Their names on the cluster.
+fn created_topics(orders: &[Order]) -> Vec<String> {
+    let topics = orders.iter().flat_map(|order| match &order.command {
+        Command::Admin(AdminCommand::CreateTopics { topics }) => topics.as_slice(),
+        _ => &[],
+    });
+    topics.map(|topic| topic.name.clone()).collect()
 }
 
 /// It may return early.

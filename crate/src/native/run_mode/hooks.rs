@@ -17,9 +17,6 @@ use crate::node::{Address, Instant};
 use crate::script::Measures;
 use crate::sim::{Fault, Verb};
 
-/// How often a starting node is probed.
-const PROBE_INTERVAL: std::time::Duration = std::time::Duration::from_millis(50);
-
 /// The commands of `--on EVENT=COMMAND`.
 #[derive(Debug, Clone, Default)]
 pub struct Hooks(BTreeMap<Verb, String>);
@@ -254,6 +251,6 @@ async fn wait_until_serving(node: i32, address: Address, clock: Clock, events: m
             let _ = events.send(NodeEvent { at: clock.now().mono, node, change: NodeChange::Serving });
             return;
         }
-        tokio::time::sleep(PROBE_INTERVAL).await;
+        tokio::time::sleep(probe::INTERVAL).await;
     }
 }
