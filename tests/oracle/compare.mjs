@@ -2,7 +2,7 @@
 // cluster section becomes the settings of `tests/oracle/kafka up`, and its node faults become `--on` hooks.
 // The name `directories` moves a data directory between the two brokers (directories.ts); `--binary` picks ours.
 // `npm run test:oracle -- --record NAME…` records files of facts again (record.mjs).
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -73,6 +73,20 @@ async function untilAllServe(address) {
   }
 }
 
+/**
+ * A new JVM takes long to answer its first Produce requests. A frame fault would then cut off their responses too,
+ * although the experiment means only a later request.
+ */
+function warmUp(address) {
+  const brokers = address.split(",").length;
+  const topics = (...args) =>
+    execFileSync(steplog, ["topics", "--bootstrap-server", address, "--topic", "warm-up", ...args]);
+  topics("--create", "--partitions", String(brokers), "--replication-factor", String(brokers));
+  const oneByOne = ["-X", "batch.num.messages=1", "-X", "sticky.partitioning.linger.ms=0"];
+  execFileSync("kcat", ["-b", address, "-P", "-t", "warm-up", ...oneByOne], { input: "record\n".repeat(100) });
+  topics("--delete");
+}
+
 const names = wanted.length > 0 ? wanted : [...judgedIn("bootstrap"), DIRECTORIES];
 let failed = 0;
 for (const name of names) {
@@ -85,6 +99,7 @@ for (const name of names) {
   const experiment = listed(name);
   const address = oracle(oracleHome(), PORT, "up", ...cluster(experiment));
   await untilAllServe(address);
+  if (experiment.faults.some(({ what }) => what.Frame)) warmUp(address);
   const { code, report, stderr } = await run(name, "--bootstrap", address, ...hooks(experiment));
   oracle(oracleHome(), PORT, "down");
   if (code !== 0) failed += 1;
