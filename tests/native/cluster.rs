@@ -8,6 +8,7 @@ use std::sync::mpsc::{Receiver, channel};
 use rustix::process::{Pid, Signal, kill_process, test_kill_process};
 use serde_json::{Value, json};
 use steplog::node::Reply;
+use tempfile::TempDir;
 
 use super::broker_process::{TIMEOUT, stderr, steplog, wait_until};
 use super::clients::{Producer, leader, read};
@@ -20,19 +21,22 @@ pub struct Cluster {
     lines: Receiver<String>,
     /// `bootstrap.servers`
     bootstrap: String,
+    /// Its `TMPDIR`. A killed cluster cannot remove its own files.
+    _files: TempDir,
 }
 
 impl Cluster {
     pub fn start(arguments: &[&str]) -> Cluster {
         let mut command = Command::new(binary());
         command.arg("cluster").env("RUST_LOG", "warn").args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped());
-        let mut child = command.spawn().expect("the binary can be started");
+        let files = TempDir::new().expect("a temporary directory");
+        let mut child = command.env("TMPDIR", files.path()).spawn().expect("the binary can be started");
         let (stdin, stdout) = (child.stdin.take().expect("a pipe"), child.stdout.take().expect("a pipe"));
         let (sender, lines) = channel();
         std::thread::spawn(move || {
             BufReader::new(stdout).lines().map_while(Result::ok).all(|line| sender.send(line).is_ok());
         });
-        let mut cluster = Cluster { child, stdin, lines, bootstrap: String::new() };
+        let mut cluster = Cluster { child, stdin, lines, bootstrap: String::new(), _files: files };
         let ready = cluster.next_line();
         cluster.bootstrap =
             ready.strip_prefix("ready ").unwrap_or_else(|| panic!("expected a ready line, got {ready:?}")).to_owned();
