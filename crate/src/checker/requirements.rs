@@ -103,13 +103,13 @@ impl State<'_> {
         })
     }
 
-    fn items(&self, Items { values, topic, table, handled, acknowledged }: &Items) -> Read<Vec<String>> {
+    fn items(&self, Items { values, topics, tables, handled, acknowledged }: &Items) -> Read<Vec<String>> {
         let (measures, clients) = (self.lab.programs().measures(), &self.lab.experiment().clients);
         let mut items = values.clone();
-        if let Some(topic) = topic {
+        for topic in topics {
             items.extend(self.records(topic)?.into_iter().map(|record| record.value));
         }
-        let rows = table.iter().filter_map(|table| measures.tables.get(table)).flatten();
+        let rows = tables.iter().filter_map(|table| measures.tables.get(table)).flatten();
         items.extend(rows.map(|(key, _)| key.clone()));
         items.extend(self.trace.handled.iter().filter(|_| *handled).cloned());
         let is_tested = |name: &str| self.trace.owners().any(|owner| clients[owner].name == name);

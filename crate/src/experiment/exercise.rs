@@ -188,9 +188,9 @@ pub(crate) enum Condition {
 pub(crate) struct Items {
     pub values: Vec<String>,
     /// The values that a `read_committed` consumer gets.
-    pub topic: Option<String>,
+    pub topics: Vec<String>,
     /// The keys of the committed rows.
-    pub table: Option<String>,
+    pub tables: Vec<String>,
     /// The values of the records that `handle` has finished.
     pub handled: bool,
     /// The values of the program's sends that succeeded.

@@ -24,7 +24,7 @@ const KINDS: [(&str, ReadCondition); 10] = [
     ("parallel", |of, _| Ok(Condition::ParallelAtLeast(of.int("min", None)?.value))),
     ("row", |of, run| {
         Ok(Condition::Row {
-            table: table(of, "table", run)?,
+            table: declared_table(of.source, of.text("table")?, run)?,
             key: of.text("key")?.value.into(),
             value: of.text("value")?.value.into(),
         })
@@ -35,7 +35,7 @@ const KINDS: [(&str, ReadCondition); 10] = [
 pub(super) fn read(mut section: Section<'_>, experiment: &Experiment, knobs: &[Knob]) -> Read<Exercise> {
     let source = section.source;
     let java = experiment.programs.iter().filter(|program| program.source().java().is_some());
-    let client = one_of(&mut section, "client", java.map(|program| program.client.as_str()), |name| {
+    let client = one_of(source, section.text("client")?, java.map(|program| program.client.as_str()), |name| {
         message!("file-exercise-client", name)
     })?;
     let hints = section.optional("hints", |section, key| section.list(key, &message!("file-a-string-list")))?;
@@ -66,7 +66,7 @@ pub(super) fn read(mut section: Section<'_>, experiment: &Experiment, knobs: &[K
         explanation: section.optional("explanation", Section::localized)?.unwrap_or_else(|| both("")),
         faults,
         data_sets: section.optional("data_sets", |section, key| {
-            one_of(section, key, knobs.iter().map(|knob| knob.name.as_str()), |name| {
+            one_of(source, section.text(key)?, knobs.iter().map(|knob| knob.name.as_str()), |name| {
                 message!("file-undeclared-knob", name)
             })
         })?,
@@ -110,10 +110,11 @@ fn items(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) 
         return Err(section.source.error_at(section.byte_of(key), message!("file-exercise-no-items", key)));
     }
     let mut section = section.section(key, &format!("`{key}`"))?;
+    let source = section.source;
     let items = Items {
         values: section.optional("values", Section::one_or_more_texts)?.unwrap_or_default(),
-        topic: section.optional("topic", |section, key| topic(section, key, experiment))?,
-        table: section.optional("table", |section, key| table(section, key, experiment))?,
+        topics: names(&mut section, "topic", |name| declared_topic(source, name, experiment))?,
+        tables: names(&mut section, "table", |name| declared_table(source, name, experiment))?,
         handled: section.truth("handled", false)?,
         acknowledged: section.truth("acknowledged", false)?,
     };
@@ -122,25 +123,33 @@ fn items(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) 
     error.map_or(Ok(items), Err)
 }
 
-fn table(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) -> Read<String> {
-    let tables = experiment.programs.iter().flat_map(|program| &program.tables).map(String::as_str);
-    one_of(section, key, tables, |name| message!("file-exercise-table", name))
+/// Of an optional key that has one name or a list of them.
+fn names(section: &mut Section<'_>, key: &'static str, check: impl Fn(At<&str>) -> Read<String>) -> Read<Vec<String>> {
+    section.optional(key, Section::text_or_texts)?.into_iter().flatten().map(check).collect()
 }
 
 fn topic(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) -> Read<String> {
+    declared_topic(section.source, section.text(key)?, experiment)
+}
+
+fn declared_table(source: Source<'_>, name: At<&str>, experiment: &Experiment) -> Read<String> {
+    let tables = experiment.programs.iter().flat_map(|program| &program.tables).map(String::as_str);
+    one_of(source, name, tables, |name| message!("file-exercise-table", name))
+}
+
+fn declared_topic(source: Source<'_>, name: At<&str>, experiment: &Experiment) -> Read<String> {
     let topics = experiment.topics.iter().map(|topic| topic.name.as_str());
-    one_of(section, key, topics, |name| message!("file-exercise-topic", name))
+    one_of(source, name, topics, |name| message!("file-exercise-topic", name))
 }
 
 fn one_of<'n>(
-    section: &mut Section<'_>,
-    key: &'static str,
+    source: Source<'_>,
+    name: At<&str>,
     valid: impl Iterator<Item = &'n str> + Clone,
     unknown: fn(&str) -> Message,
 ) -> Read<String> {
-    let name = section.text(key)?;
     match valid.clone().any(|known| known == name.value) {
         true => Ok(name.value.to_owned()),
-        false => Err(section.source.error_at(name.byte, unknown(name.value).suggesting(name.value, valid))),
+        false => Err(source.error_at(name.byte, unknown(name.value).suggesting(name.value, valid))),
     }
 }

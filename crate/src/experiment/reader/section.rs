@@ -224,9 +224,12 @@ impl<'a> Section<'a> {
     }
 
     /// As [`Section::texts`]. A string is a list of one.
+    pub fn text_or_texts(&mut self, key: &'static str) -> Read<Vec<At<&'a str>>> {
+        if self.is_text(key) { Ok(vec![self.text(key)?]) } else { self.texts(key) }
+    }
+
     pub fn one_or_more_texts(&mut self, key: &'static str) -> Read<Vec<String>> {
-        let texts = if self.is_text(key) { vec![self.text(key)?] } else { self.texts(key)? };
-        Ok(texts.into_iter().map(|text| text.value.to_string()).collect())
+        Ok(self.text_or_texts(key)?.into_iter().map(|text| text.value.to_string()).collect())
     }
 
     pub fn ints(&mut self, key: &'static str) -> Read<Vec<At<i64>>> {
