@@ -145,7 +145,10 @@ const REST: Parts = {
   real: [...quick.real, nodeTests("cleanup after signals", "tests/support/signals.test.mjs")].map(waiting),
   package: [packageTests("npm package", "--rest", published)],
   wasm: [nodeTests("wasm under Node", filesIn("tests/wasm"), published, native)],
-  exercises: [nodeTests("the solutions under all faults", "tests/exercises/production.test.ts", published)],
+  exercises: [
+    nodeTests("the solutions under all faults", "tests/exercises/production.test.ts", published),
+    nodeTests("pairs of faults", "tests/exercises/pairs.test.ts", published),
+  ],
   book: [nodeTests("the book", filesIn("tests/book"), published)],
   damage: [damagedChapters],
   codecs: [using(install.referenceCodecs, nodeTests("reference codecs", filesIn("tests/codecs"), native, published))],

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 
 import { type Failure, Session, compile } from "../../www/pkg/steplog.js";
-import { type Exercise, type ExpectedFailure, check, exercises, openProgram } from "./exercises.ts";
+import { type Exercise, type ExpectedFailure, assertReplays, check, exercises } from "./exercises.ts";
 
 const STARTERS: Record<string, ExpectedFailure> = {
   "send-before-exit": { problem: /order-\d never reached the topic/, faults: [] },
@@ -39,23 +39,6 @@ const faultsOf = ({ causes }: Failure): string[] =>
   causes.flatMap(({ en }) =>
     Object.keys(CAUSES).filter((fault) => CAUSES[fault]?.test(en.replace("A second fault followed. ", ""))),
   );
-
-function assertReplays(exercise: Pick<Exercise, "bytes" | "program">, text: string, failure: Failure): void {
-  const { actions, us, faults } = failure;
-  const session = openProgram(exercise, text, actions);
-  const { unapplied, stopped } = session.work(Infinity);
-  assert.deepEqual({ unapplied, stopped }, { unapplied: [], stopped: undefined });
-  session.runUntil(us);
-  session.work(Infinity);
-  session.seek(us);
-  assert.equal(session.position().us, us);
-  const linked = session.linkedFaults(actions);
-  for (const fault of faults) assert.ok(linked.includes(fault), `an earlier link would not tell ${fault}`);
-  // A link has the data set apart from its actions.
-  const interventions = actions.filter((action) => !action.startsWith("knob."));
-  assert.deepEqual(session.linkActions(), [...session.programActions(exercise.program, text), ...interventions]);
-  session.free();
-}
 
 test("each exercise has two right solutions and three wrong ones", () => {
   assert.deepEqual(exercises.map(({ name }) => name).sort(), Object.keys(STARTERS).sort());
@@ -245,53 +228,6 @@ describe("a program that forwards records", () => {
   test("is told that it reads its own records", () => {
     const { failure } = check(exercise, forwards("", ".get()"));
     assert.match(failure?.problem.en ?? "", /^The program reads invoices, to which it also sends/);
-  });
-});
-
-describe("a program that keeps its rejected sends in a table", () => {
-  const exerciseWith = (prefix: string) => {
-    const source = `topic = [{ name = "orders" }, { name = "messages" }]
-      client = [
-        { name = "Shop", kind = "producer", program = "repeat 4:\\n  await send(orders, order-{i})" },
-        { name = "Notifier", kind = "consumer", endless = true, tables = ["unsent"], java = "consumer.close();" },
-      ]
-      [exercise]
-      client = "Notifier"
-      task = "Send a message for each order, or keep it in the table."
-      faults = ["crash", "reject"]
-      [[exercise.requirement]]
-      kind = "all-in"
-      items.values = ${JSON.stringify([0, 1, 2, 3].map((number) => `${prefix}-${number}`))}
-      in = { topic = "messages", table = "unsent" }
-      text = "{item} was lost."`;
-    return { bytes: compile("notify", "notify.toml", source), program: "Notifier" };
-  };
-  const keep = 'for (String message : rejected) db.insert("unsent", message, "rejected");';
-  const commit = "consumer.commitSync();";
-  const notifies = (prefix: string, ...end: string[]): string => `
-    props.putAll(Map.of("auto.offset.reset", "earliest", "enable.auto.commit", "false"));
-    consumer.subscribe(List.of("orders"));
-    while (running) {
-      List<String> rejected = new ArrayList<>();
-      for (var order : consumer.poll(Duration.ofMillis(500))) {
-        String message = order.value().replace("order", "${prefix}");
-        try { producer.send(new ProducerRecord<>("messages", message)).get(); }
-        catch (ExecutionException e) { rejected.add(message); }
-      }
-      ${end.join("\n")}
-    }`;
-
-  for (const prefix of ["order", "message"])
-    test(`fails if it commits before it has kept ${prefix}-N`, () => {
-      const [exercise, text] = [exerciseWith(prefix), notifies(prefix, commit, keep)];
-      const failure = check(exercise, text).failure ?? assert.fail("it passes");
-      assert.deepEqual(faultsOf(failure), ["reject", "crash"]);
-      assert.match(failure.problem.en, new RegExp(`^${prefix}-\\d was lost`));
-      assertReplays(exercise, text, failure);
-    });
-
-  test("passes if it commits last", () => {
-    assert.equal(check(exerciseWith("message"), notifies("message", keep, commit)).failure, undefined);
   });
 });
 

@@ -5,7 +5,14 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 
-import { type ExerciseView, Session, type Verdict, compile, setJavaLibrary } from "../../www/pkg/steplog.js";
+import {
+  type ExerciseView,
+  type Failure,
+  Session,
+  type Verdict,
+  compile,
+  setJavaLibrary,
+} from "../../www/pkg/steplog.js";
 import { readJavaLibrary } from "../../www/scripts/java-library.ts";
 import { root } from "../../www/scripts/root.mjs";
 import { loadEngine } from "../../www/src/engine/node.ts";
@@ -83,4 +90,21 @@ export function check({ bytes }: { bytes: Uint8Array }, text: string): Verdict {
   checker.free();
   session.free();
   return verdict ?? assert.fail("there is no verdict");
+}
+
+export function assertReplays(exercise: Pick<Exercise, "bytes" | "program">, text: string, failure: Failure): void {
+  const { actions, us, faults } = failure;
+  const session = openProgram(exercise, text, actions);
+  const { unapplied, stopped } = session.work(Infinity);
+  assert.deepEqual({ unapplied, stopped }, { unapplied: [], stopped: undefined });
+  session.runUntil(us);
+  session.work(Infinity);
+  session.seek(us);
+  assert.equal(session.position().us, us);
+  const linked = session.linkedFaults(actions);
+  for (const fault of faults) assert.ok(linked.includes(fault), `an earlier link would not tell ${fault}`);
+  // A link has the data set apart from its actions.
+  const interventions = actions.filter((action) => !action.startsWith("knob."));
+  assert.deepEqual(session.linkActions(), [...session.programActions(exercise.program, text), ...interventions]);
+  session.free();
 }

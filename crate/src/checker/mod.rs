@@ -8,6 +8,7 @@
 //! |---|---|
 //! | `round` | which runs are tried |
 //! | `points` | where faults are injected |
+//! | `pairs` | which runs have two faults |
 //! | `trial` | one run: its faults, restarts and end |
 //! | `frame_faults` | its faults of requests and responses |
 //! | `step`, `trace` | the program's steps, and what requirements measure of them |
@@ -22,6 +23,7 @@ mod frame_faults;
 mod history;
 #[cfg(target_arch = "wasm32")]
 pub(crate) mod linked_faults;
+mod pairs;
 mod points;
 mod requirements;
 mod round;

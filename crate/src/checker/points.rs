@@ -10,6 +10,8 @@ use crate::experiment::fault_points::spread;
 use crate::node::{Duration, Instant};
 use crate::ordered::BTreeSet;
 
+/// Of one kind of fault in one run.
+pub(super) const POINTS_MAX: usize = 100;
 /// How long before its step a fault may act. Each action has a microsecond of its own.
 pub(super) const LEAD: Duration = Duration::from_us(10);
 

@@ -108,6 +108,10 @@ impl StepKind {
         self.partitions().chunk_by(|one, other| one.0 == other.0).map(|of_topic| of_topic[0].0)
     }
 
+    pub fn table(&self) -> Option<&str> {
+        if let StepKind::Write { table, .. } = self { Some(table) } else { None }
+    }
+
     pub fn commits_offsets(&self) -> bool {
         matches!(self, StepKind::CommitOffsets | StepKind::SendOffsets)
     }

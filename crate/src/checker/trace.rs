@@ -70,6 +70,8 @@ pub(super) struct ProgramTrace {
     pub poll_gap_us: Peak,
     pub unhandled: Peak,
     pub parallel: Peak,
+    /// The most records that one `poll` has returned.
+    pub largest_poll: usize,
     pub is_threaded: bool,
     /// How many times a process has started.
     pub starts: usize,
@@ -333,6 +335,7 @@ impl ProgramTrace {
             return;
         }
         self.note_activity(process, now);
+        self.largest_poll = self.largest_poll.max(records.len());
         let records: Vec<Record> = records.iter().map(Record::of).collect();
         for record in &records {
             if process.polled.len() < STEPS_MAX && !process.polled.contains(record) {
