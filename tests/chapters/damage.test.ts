@@ -1,4 +1,5 @@
 // `steplog check` fails a damaged block exactly if bash with Kafka's own tools fails it, or prints something else.
+// The exception is a template such as `--topic <name>`, which bash rejects and `check` skips.
 // It takes a sample, with recorded results. CHAPTERS=all takes every block and runs Kafka, and CHAPTERS=record also
 // writes the results.
 import assert from "node:assert/strict";
@@ -8,7 +9,7 @@ import { test } from "node:test";
 
 import { temporaryDirectory } from "../support/processes.mjs";
 import { checkedBlocks } from "./check.ts";
-import { ALL_BLOCKS, SETUP } from "./damage.ts";
+import { ALL_BLOCKS, NEW_TOPIC, SETUP } from "./damage.ts";
 import { marked, prints, sh } from "./examples.ts";
 import { type Results, runInBash } from "./in-bash.ts";
 
@@ -31,9 +32,10 @@ const reports = checkedBlocks(directory, ".");
 
 for (const [index, { right, block }] of chosen.entries()) {
   const isBroken = inBash(block).status !== 0 || inBash(block).stdout !== inBash(right).stdout;
-  test(`check ${isBroken ? "fails" : "passes"} ${JSON.stringify(block)}`, () => {
+  const outcome = !isBroken ? "passed" : block.includes(`<${NEW_TOPIC}>`) ? "skipped" : "failed";
+  test(`check says ${outcome} for ${JSON.stringify(block)}`, () => {
     assert.equal(inBash(right).status, 0);
     const report = reports.find(({ file }) => file === `${index}.md`);
-    assert.equal(report?.status, isBroken ? "failed" : "passed", report?.reasons.join("\n"));
+    assert.equal(report?.status, outcome, report?.reasons.join("\n"));
   });
 }
