@@ -9,7 +9,7 @@ use crate::spelling::excerpt;
 
 /// Of a run. The history of a longer one says that it is incomplete.
 const ENTRIES_MAX: usize = 2_000;
-/// Of an item. The middle of a longer history is left out.
+/// Of an item. The middle of a longer history is left out, except for its faults.
 const SENTENCES_MAX: usize = 14;
 const NAMED_MAX: usize = 4;
 
@@ -73,6 +73,12 @@ pub(super) enum Incident {
     Paused,
     Resumed,
     BrokerCrashed(i32),
+}
+
+impl Incident {
+    fn is_fault(&self) -> bool {
+        matches!(self, Incident::Crashed | Incident::Interrupted | Incident::Paused | Incident::BrokerCrashed(_))
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -156,7 +162,7 @@ impl History {
     /// `name_of` gives the name of a process, if the run has several.
     pub fn describe(&self, subject: &Subject<'_>, name_of: &dyn Fn(usize) -> Option<String>) -> Vec<Message> {
         // `holders` are the processes whose last poll had the subject.
-        let (mut sentences, mut holders) = (Vec::<(Message, usize)>::new(), Vec::new());
+        let (mut sentences, mut holders) = (Vec::<Sentence>::new(), Vec::new());
         for (index, Entry { owner, line, incident }) in self.entries.iter().map(|entry| &**entry).enumerate() {
             let sentence = subject
                 .sentence(incident, *line)
@@ -186,21 +192,38 @@ impl History {
             };
             match sentences.last_mut() {
                 _ if !is_news => {}
-                Some((last, count)) if *last == sentence => *count += 1,
-                _ => sentences.push((sentence, 1)),
+                Some(last) if last.text == sentence => last.count += 1,
+                _ => sentences.push(Sentence { text: sentence, count: 1, is_fault: incident.is_fault() }),
             }
         }
-        let counted =
-            |(sentence, count)| if count == 1 { sentence } else { message!("history-times", sentence, count) };
-        let mut sentences: Vec<Message> = sentences.into_iter().map(counted).collect();
-        if sentences.len() > SENTENCES_MAX + 1 {
-            let count = sentences.len() - SENTENCES_MAX;
-            sentences.drain(SENTENCES_MAX / 2..SENTENCES_MAX / 2 + count);
-            sentences.insert(SENTENCES_MAX / 2, message!("history-more", count));
-        }
+        let mut sentences = shortened(&sentences);
         sentences.extend((self.entries.len() == ENTRIES_MAX).then(|| message!("history-incomplete")));
         sentences
     }
+}
+
+struct Sentence {
+    text: Message,
+    /// How many times in a row it has happened.
+    count: usize,
+    is_fault: bool,
+}
+
+impl Sentence {
+    fn message(&self) -> Message {
+        let (sentence, count) = (self.text.clone(), self.count);
+        if count == 1 { sentence } else { message!("history-times", sentence, count) }
+    }
+}
+
+fn shortened(sentences: &[Sentence]) -> Vec<Message> {
+    let (start, rest) = sentences.split_at(sentences.len().min(SENTENCES_MAX / 2));
+    let (middle, end) = rest.split_at(rest.len().saturating_sub(SENTENCES_MAX / 2));
+    let middle = middle.chunk_by(|one, other| !one.is_fault && !other.is_fault).map(|part| match part {
+        [only] => only.message(),
+        _ => message!("history-more", count = part.len()),
+    });
+    start.iter().map(Sentence::message).chain(middle).chain(end.iter().map(Sentence::message)).collect()
 }
 
 /// What a history is about.
