@@ -222,12 +222,69 @@ describe("a program that forwards records", () => {
         producer.send(new ProducerRecord<>("invoices", invoice)).get();
       }`;
     const cause = check(exercise, marksFirst).failure?.causes[0];
-    assert.match(cause?.en ?? "", /^The process crashed after line 6 .*, before that step was repeated/);
+    assert.match(cause?.en ?? "", /^The process crashed right after line 6 wrote [^,]*$/);
   });
 
   test("is told that it reads its own records", () => {
     const { failure } = check(exercise, forwards("", ".get()"));
     assert.match(failure?.problem.en ?? "", /^The program reads invoices, to which it also sends/);
+  });
+});
+
+describe("a program that counts records which are waiting at its start", () => {
+  const counting = (fault: string, startAt = "1 s") => {
+    const source = `topic = [{ name = "sales", partitions = 2 }]
+      [[client]]
+      name = "Shop"
+      kind = "producer"
+      java = 'for (int i = 0; i < 16; i++) producer.send(new ProducerRecord<>("sales", i % 2, "tea", "sale-" + i)); producer.close();'
+      [[client]]
+      name = "Counter"
+      kind = "consumer"
+      endless = true
+      start_at = "${startAt}"
+      tables = ["sold", "seen"]
+      config = { "enable.auto.commit" = false, "auto.offset.reset" = "earliest", "session.timeout.ms" = 6000 }
+      java = "consumer.close();"
+      [exercise]
+      client = "Counter"
+      task = "Count each sale once."
+      faults = ["${fault}"]
+      requirement = [{ kind = "row", table = "sold", key = "tea", value = "16", text = "The count is {item}." }]`;
+    return { bytes: compile("count", "count.toml", source), program: "Counter" };
+  };
+  const loop = (each: string): string => `int count = 0;
+    consumer.subscribe(List.of("sales"));
+    while (running) {
+      for (var sale : consumer.poll(Duration.ofMillis(500))) { db.begin(); ${each} db.commit(); }
+      consumer.commitSync();
+    }`;
+  const once = (update: string): string => loop(`if (db.insertIfAbsent("seen", sale.value(), "")) ${update};`);
+  const ADD = 'db.add("sold", "tea", 1)';
+  const STORED = '(db.contains("sold", "tea") ? Long.parseLong(db.get("sold", "tea")) : 0)';
+
+  for (const [mistake, value] of [
+    ["keeps the count in its memory", "++count"],
+    ["reads the count and writes it back", `${STORED} + 1`],
+  ])
+    test(`fails with a second instance if it ${mistake}`, () => {
+      const text = once(`db.put("sold", "tea", String.valueOf(${value}))`);
+      for (const exercise of [counting("rebalance"), counting("rebalance", "0 s")]) {
+        const failure = check(exercise, text).failure ?? assert.fail("it passes");
+        assert.deepEqual(faultsOf(failure), ["rebalance"]);
+        assert.match(failure.causes[0]?.en ?? "", /started at the same time as the first/);
+        assertReplays(exercise, text, failure);
+      }
+    });
+
+  test("passes with a second instance if the database adds", () => {
+    assert.equal(check(counting("rebalance"), once(ADD)).failure, undefined);
+  });
+
+  test("is shown the crash in the middle of a long history", () => {
+    const onlyLate = `if (++count > 8 || db.insertIfAbsent("seen", sale.value(), "")) ${ADD};`;
+    const history = check(counting("crash"), loop(onlyLate)).failure?.history.map(({ en }) => en) ?? [];
+    assert.match(history.join("\n"), /… \d+ more\nthe process was killed\n… \d+ more/);
   });
 });
 

@@ -181,6 +181,9 @@ fn describe(problem: &Problem) -> Message {
 
 /// `is_named` says whether the sentence before it is about the item.
 fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
+    if point.is(Variation::InstanceAtStart) {
+        return message!("check-instance-at-start");
+    }
     // What a crash prevents matters most for the item.
     let mut prevented = point
         .run
@@ -198,7 +201,7 @@ fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
     let seconds = point.duration_max().as_ms() / 1000;
     match point.fault {
         ExerciseFault::Crash => match previous {
-            Some(after) if after == step => message!("check-crash-before-repeat", after),
+            Some(after) if after == step => message!("check-crash-after", after),
             Some(after) => message!("check-crash-between", after, before = step),
             None => message!("check-crash-before", before = step),
         },

@@ -26,6 +26,8 @@ pub(super) enum Variation {
     ShutdownInCall,
     /// The broker has handled the request, and its response is lost.
     ExpiryAfterRequest,
+    /// The second instance starts with the first. A later one would get no record that was waiting at the start.
+    InstanceAtStart,
     LongRetriableError,
     /// The followers are cut off until a send expires, so it is an expiry too.
     LongFailover,
@@ -38,6 +40,7 @@ impl Variation {
             ExerciseFault::Hang => Variation::HangThatReturns,
             ExerciseFault::Shutdown => Variation::ShutdownInCall,
             ExerciseFault::Expiry => Variation::ExpiryAfterRequest,
+            ExerciseFault::Rebalance => Variation::InstanceAtStart,
             ExerciseFault::RetriableError => Variation::LongRetriableError,
             ExerciseFault::Failover => Variation::LongFailover,
             _ => return None,
@@ -57,6 +60,7 @@ impl Variation {
     fn points(self, usual: &[Point]) -> Vec<Point> {
         let points = match self {
             Variation::ShutdownInCall => Vec::from_iter(late_in_call(usual)),
+            Variation::InstanceAtStart => Vec::from_iter(at_start(usual)),
             Variation::ThrowOnce | Variation::ExpiryAfterRequest => sample(usual, 3),
             Variation::LongFailover => first_of_each_topic(usual),
             _ => sample(usual, 1),
@@ -78,7 +82,7 @@ pub(super) struct Point {
     pub at: Instant,
     /// The program's client.
     pub owner: usize,
-    /// `None` after the last one.
+    /// `None` at the start of the process, and after its last step.
     pub step: Option<Step>,
     /// The last earlier step of the same process.
     pub previous: Option<Step>,
@@ -180,6 +184,12 @@ fn first_of_each_topic(points: &[Point]) -> Vec<Point> {
     let is_first =
         |point: &&Point| point.step.iter().flat_map(|step| step.kind.topics()).any(|topic| seen.insert(topic));
     points.iter().filter(is_first).cloned().collect()
+}
+
+/// Right after the start of the process that has the first of these points.
+fn at_start(points: &[Point]) -> Option<Point> {
+    let first = points.first()?;
+    Some(Point { at: first.step.as_ref()?.started_at + LEAD + LEAD, step: None, previous: None, ..first.clone() })
 }
 
 /// In the first call of `handle` that succeeds. In a run with a failing call, the first one after that.

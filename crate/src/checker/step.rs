@@ -15,6 +15,8 @@ pub(super) struct Step {
     pub at: Instant,
     /// The program's client.
     pub owner: usize,
+    /// When its process started.
+    pub started_at: Instant,
     pub kind: StepKind,
     /// Of the call, from 1. `None` if a client acts by itself.
     pub line: Option<u32>,

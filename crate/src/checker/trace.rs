@@ -19,6 +19,7 @@ const WITHIN_CALL: Duration = Duration::from_us(500);
 struct Process {
     /// The program's client.
     owner: usize,
+    started_at: Instant,
     /// Each record once.
     polled: Vec<Record>,
     handled: Vec<Record>,
@@ -90,7 +91,7 @@ pub(super) struct ProgramTrace {
 impl Process {
     fn step(&self, at: Instant, line: Option<u32>, kind: StepKind, items: Vec<String>) -> Step {
         let is_all_committed = !self.polled.is_empty() && self.committed.len() == self.polled.len();
-        Step { at, owner: self.owner, kind, line, items, is_all_committed, request: None }
+        Step { at, owner: self.owner, started_at: self.started_at, kind, line, items, is_all_committed, request: None }
     }
 
     /// Returns the values of the polled records that no earlier commit has passed, and these offsets do.
@@ -274,6 +275,7 @@ impl ProgramTrace {
             Operation::TaskFailed(exception) => return self.task_failure = Some(exception.clone()),
             Operation::Started => {
                 self.starts += 1;
+                process.started_at = now;
                 Incident::Started
             }
             Operation::Exited(code) => code.map_or(Incident::Crashed, Incident::Exited),
