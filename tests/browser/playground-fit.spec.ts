@@ -36,6 +36,11 @@ test.use({ viewport: SCREENS.laptop, contextOptions: { reducedMotion: "reduce" }
 const boxOf = (part: Locator): Promise<DOMRect> =>
   part.evaluate((of) => of.getBoundingClientRect().toJSON() as DOMRect);
 
+async function wholeSeconds({ element }: Lab): Promise<number> {
+  const time = await element.locator(".clock time").innerText();
+  return time.endsWith(" ms") ? 0 : Number.parseInt(time);
+}
+
 async function expectPlayWithPicture({ element }: Lab): Promise<void> {
   for (const part of [".clock .toggle", "#picture", ".card.broker h3"])
     await expect(element.locator(part).first()).toBeInViewport(WHOLE);
@@ -76,8 +81,9 @@ for (const [row, { name, isExercise }] of selected.entries())
           if (screen === "phone") await lab.button(WORDS[lang].cluster).click();
         }
         // Records and a database's rows take time to arrive.
+        const start = await wholeSeconds(lab);
         await lab.button("+10 s").click();
-        await expect(lab.element.locator(".clock time")).toHaveText(/^\d\d\.\d s/);
+        await expect.poll(() => wholeSeconds(lab)).toBeGreaterThanOrEqual(start + 10);
         await expectPlayWithPicture(lab);
         expect(await frame.evaluate(contentFaults)).toEqual([]);
       });
