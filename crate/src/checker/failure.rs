@@ -181,9 +181,6 @@ fn describe(problem: &Problem) -> Message {
 
 /// `is_named` says whether the sentence before it is about the item.
 fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
-    if point.is(Variation::InstanceAtStart) {
-        return message!("check-instance-at-start");
-    }
     // What a crash prevents matters most for the item.
     let mut prevented = point
         .run
@@ -196,7 +193,10 @@ fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
     let is_alone = is_named && steps.iter().flatten().all(|step| step.concerns(item) || step.items.is_empty());
     let [step, previous] = steps.map(|step| step.map(|step| phrase(step, item, is_alone)));
     let Some(step) = step else {
-        return message!("check-crash-after", after = Message::list(Vec::from_iter(previous)));
+        return match point.variation {
+            Some(Variation::InstanceAtStart) => message!("check-instance-at-start"),
+            _ => message!("check-crash-after", after = Message::list(Vec::from_iter(previous))),
+        };
     };
     let seconds = point.duration_max().as_ms() / 1000;
     match point.fault {

@@ -165,13 +165,18 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
     let mut points: Vec<_> =
         steps.iter().filter(|step| applies(step)).map(|step| point(at(step), step.owner, Some(step.clone()))).collect();
     if fault == ExerciseFault::Crash {
-        points.extend(steps.last().map(|last| point(last.at + LEAD + LEAD, last.owner, None)));
+        points.extend(steps.last().map(|last| point(right_after(last.at), last.owner, None)));
     }
     if fault == ExerciseFault::Crash || fault.is_once_in_a_run() {
         points.dedup_by_key(|point| (point.at, point.owner));
     }
     let variations = Variation::of(fault).map(|variation| variation.points(&points));
     sample(&points, limit).into_iter().chain(variations.into_iter().flatten()).collect()
+}
+
+/// The instant of a point whose fault acts only after `event`. A fault may act one `LEAD` before its point.
+fn right_after(event: Instant) -> Instant {
+    event + LEAD + LEAD
 }
 
 fn sample(points: &[Point], limit: usize) -> Vec<Point> {
@@ -189,7 +194,7 @@ fn first_of_each_topic(points: &[Point]) -> Vec<Point> {
 /// Right after the start of the process that has the first of these points.
 fn at_start(points: &[Point]) -> Option<Point> {
     let first = points.first()?;
-    Some(Point { at: first.step.as_ref()?.started_at + LEAD + LEAD, step: None, previous: None, ..first.clone() })
+    Some(Point { at: right_after(first.step.as_ref()?.started_at), step: None, previous: None, ..first.clone() })
 }
 
 /// In the first call of `handle` that succeeds. In a run with a failing call, the first one after that.
