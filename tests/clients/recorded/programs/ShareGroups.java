@@ -85,10 +85,13 @@ public class ShareGroups {
         producer.flush();
     }
 
-    /** The first poll that returns records. */
+    /**
+     * The first poll that returns records. Each poll is long, because one that begins just as records arrive makes the client
+     * fetch ahead. The member then holds locks on records that it has not returned, on Apache Kafka too.
+     */
     static List<ConsumerRecord<String, String>> poll(KafkaShareConsumer<String, String> consumer) {
-        for (int attempt = 0; attempt < 600; attempt++) {
-            var records = consumer.poll(SHORT);
+        for (int attempt = 0; attempt < 12; attempt++) {
+            var records = consumer.poll(Duration.ofSeconds(5));
             if (!records.isEmpty()) return records.records(partition);
         }
         throw new IllegalStateException("no records");
