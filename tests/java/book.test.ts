@@ -94,11 +94,11 @@ const BOOK_CHECKS: Checks = {
   },
   OffsetsMessageFormatter: async (sample) =>
     assert.match((await shell(sample)).join("\n"), /"group":"billing","topic":"orders"/),
-  "commitSync();\nrecords.forEach": async (sample) =>
+  "commitSync();\n    records.forEach": async (sample) =>
     assert.deepEqual(await java(sample, "process"), ["committed 2", "threw", "committed 4"]),
-  "process);\nconsumer.commitSync": async (sample) =>
+  "process);\ntry {": async (sample) =>
     assert.deepEqual(await java(sample, "process"), ["committed 2", "threw", "committed 2"]),
-  abortTransaction: async (sample) =>
+  "send(debit)": async (sample) =>
     assert.deepEqual(await java(sample, "transfer"), [
       "threw RecordTooLargeException",
       "returned",
