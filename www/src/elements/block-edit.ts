@@ -5,7 +5,7 @@ import { SavedTexts } from "../lab/saved-texts.js";
 import { edits } from "./page-chapter.js";
 
 /** A block that is more times as long as an earlier one is another block. */
-const GROWTH_MAX = 3;
+const GROWTH_MAX = 5;
 
 /** A highlighter that runs in the browser may change the white space. */
 const normalized = (text: string): string => text.trim().replace(/\s+/g, " ");
