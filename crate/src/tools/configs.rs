@@ -24,8 +24,8 @@ pub const USAGE: Usage = Usage {
         Flag("add-config", "K1=V1,K2=[A,B]", "The keys to set."),
         Flag("add-config-file", PROPERTIES, "The keys to set."),
         Flag("delete-config", "K1,K2...", "The keys to remove."),
-        Flag("entity-type", "TYPE", "topics, brokers, groups or client-metrics."),
-        Flag("entity-name", "NAME", "The topic, broker id or group."),
+        Flag("entity-type", "TYPE...", "topics, brokers, groups or client-metrics."),
+        Flag("entity-name", "NAME...", "The topic, broker id or group."),
         Flag("entity-default", "", "The defaults for all brokers."),
         Flag("topic", "NAME", "Short for --entity-type topics --entity-name NAME."),
         Flag("broker", "ID", "The same for a broker."),
@@ -125,18 +125,28 @@ fn entity(options: &Options) -> Step<(&'static EntityType, Option<&str>)> {
     if !entities.is_empty() && !options.among(&["entity-type", "entity-name", "entity-default"]).is_empty() {
         return Err("--entity-{type,name,default} should not be used in conjunction with specific entity flags".into());
     }
-    options.exclude("entity-name", &["entity-default"])?;
-    let name = options.value("entity-name").or(options.has("entity-default").then_some(""));
-    entities.extend(options.value("entity-type").map(|entity_type| (entity_type, name)));
+
+    let names = options.values("entity-name");
+    let name = names.first().copied().or(options.has("entity-default").then_some(""));
+    entities.extend(options.values("entity-type").into_iter().map(|entity_type| (entity_type, name)));
     let (type_name, name) = match entities[..] {
         [] => return Err("At least one entity type must be specified".into()),
-        [entity] => entity,
+        // The pair names a quota. Neither type is supported, so it is refused below.
+        [entity] | [entity @ ("users", _), ("clients", _)] | [entity @ ("clients", _), ("users", _)] => entity,
+        [(first, _), (second, _)] if first == second => {
+            return Err(format!("Duplicate entity type(s) specified: {first}").into());
+        }
         _ => return Err("Only 'users' and 'clients' entity types may be specified together".into()),
     };
     let Some(entity_type) = ENTITY_TYPES.iter().find(|known| known.name == type_name) else {
         let supported = join(ENTITY_TYPES.iter().map(|known| known.name), ", ");
         return Err(message!("tool-unsupported-entity-type", type_name, supported).into());
     };
+
+    options.exclude("entity-name", &["entity-default"])?;
+    if names.len() > 1 && options.has("alter") {
+        return Err("An entity name must be specified for every entity type".into());
+    }
     match (entity_type.resource_type == BROKER, name) {
         (false, Some("")) => Err(format!("--entity-default must not be specified with {type_name}").into()),
         (true, Some(id)) if !id.is_empty() && entity_type.broker(id).is_none() => {
