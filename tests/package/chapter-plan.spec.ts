@@ -13,6 +13,7 @@ const REPLICATED = sh(tool("topics", "--create --topic t --replication-factor 3"
 const ACLS = tool("acls", "--list");
 const MOVE = '{"version":1,"partitions":[{"topic":"t","partition":1,"replicas":[0,2]}]}';
 const REASSIGN = sh(tool("reassign-partitions", "--execute --reassignment-json-file move.json"));
+const USER = "--entity-type users --entity-name ann --entity-type clients";
 const BEGIN = java(`producer.beginTransaction(); ${SEND}`);
 const PRINT_VALUES = "for (var r : consumer.poll(Duration.ofSeconds(9))) System.out.println(r.value());";
 
@@ -62,6 +63,8 @@ test("the cluster has what the text assumes", () =>
     [CREATE.replace("kafka", "# $KAFKA_HOME/bin/kafka"), /Created topic t/],
     [sh(`# ${tool("topics", "--delete --topic t")}`, tool("topics", "--create --topic t")), /^Created topic t.$/],
     [sh(tool("topics", "--create --topic t"), tool("console-producer", "--topic t"), CONSUME), /total of 3 /],
+    [sh(`echo box-{1..3} | ${tool("console-producer", "--topic t")}`, CONSUME), /^box-1 box-2 box-3$/m],
+    [sh(`desk:kafka ann$ ${tool("console-producer", "--topic t")}`, "a", "desk:kafka ann$ echo done"), /done/],
     [CREATE.replace("kafka", "~]# kafka"), /Created topic t/],
     [CREATE.replace("kafka", `${ACLS}\nkafka`), /^Created topic t.$/],
   ]));
@@ -75,6 +78,16 @@ test("what steplog lacks is skipped, with the reason", () =>
     [sh(tool("topics", "--delete --topic <name>")), /template.*<name>/],
     [sh(tool("topics", "--delete --topic $NAME")), /variable `NAME`/],
     [sh("if false; then", tool("topics", "--create --topic t"), "fi"), /`if`/],
+    [sh(`${tool("topics", "--list")} | while read name; do`, tool("topics", "--create --topic t"), "done"), /`while`/],
+    [sh("while true; do", tool("topics", "--create --topic t")), /`while`/],
+    [sh(tool("topics", "--delete --topic {name}")), /template.*\{name\}/],
+    [sh(tool("topics", "--delete --topic {one,other}")), /template.*\{one,other\}/],
+    [sh(`echo "id-$RANDOM" | ${tool("console-producer", "--topic t")}`), /variable `RANDOM`/],
+    [sh(tool("configs", `--alter --add-config producer_byte_rate=1 ${USER} --entity-name van`)), /entity type users/],
+    [sh(tool("configs", `--describe ${USER} --entity-default`)), /entity type users/],
+    [sh("kafka-dump-log.sh --files SEGMENT"), /no broker has/],
+    [sh("# Read it", `#[root@depot kafka]# ${CONSUME}`, "green tea"), /run no command/],
+    [sh("kafka-storage.sh format --standalone -t abc -c config/server.properties"), /run no command/],
     [java("ConsumerRecords<K, V> poll(Duration timeout);"), /signature/],
     [java("[2024-01-01 10:00:00] WARN Producer clientId=a: timed out"), /not Java/],
     [java("Math.abs(groupId.hashCode()) % partitionCount;"), /formula/],
@@ -93,6 +106,9 @@ test("a mistake is neither prepared for nor skipped", () =>
     [java(`import org.apache.kafka.client.producer.ProducerRecord;\n${SEND}`), /did you mean/],
     [BEGIN, /without a successful `commitTransaction/],
     [CREATE + CREATE, /already exists/],
+    [CREATE + sh("kafka-dump-log.sh --files /tmp/kafka-logs/t-0"), /Ignoring unknown file/],
+    [sh(tool("configs", "--describe --entity-type topics --entity-type clients")), /Only 'users' and 'clients'/],
+    [sh(`echo {"id":1,"n":2} | ${tool("console-producer", "--topic t")}`), /braces outside quotes/],
     [sh(ACLS, tool("topics", "--lsit")), /lsit/],
     [sh("TOPIC=a", tool("topics", "--create --topic $TOPCI")), /variable/],
     [sh("kafka-topics.sh --zookeeper zk:2181 --list"), /--bootstrap-server \S+ --list$/],

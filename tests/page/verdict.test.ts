@@ -21,6 +21,7 @@ const command = (changes: Partial<CommandOutcome>, output = ""): Outcome => ({
       isForKafka: true,
       records: [],
       isBusy: false,
+      hasRun: true,
       failures: [],
       repairs: [],
       sent: 0,

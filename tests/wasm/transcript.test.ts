@@ -2,8 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import PROMPTS from "../../crate/src/sh/prompts.json";
 import type { TerminalView } from "../../www/src/engine/index.js";
 import { LineQueue, type Origin } from "../../www/src/run/line-queue.js";
+import { withoutShellPrompt } from "../../www/src/run/prompt.js";
 import { readTranscript } from "../../www/src/run/transcript.js";
 
 const [PRODUCE, LIST] = ["kafka-console-producer.sh --topic t", "kafka-topics.sh --list"];
@@ -79,6 +81,32 @@ for (const origin of ["reader", "block"] as const) {
   });
 }
 
+test("every prompt that the console removes also ends a producer's records", () => {
+  for (const { example } of PROMPTS) {
+    const lines = [`${example} ${PRODUCE}`, "owl", `${example} whoami`];
+    const read = readTranscript(lines.join("\n"), false).map(({ kind, line }) => [kind, withoutShellPrompt(line)]);
+    const expected = [
+      ["command", PRODUCE],
+      ["record", "owl"],
+      ["command", "whoami"],
+    ];
+    assert.deepEqual(read, expected, example);
+    assert.deepEqual(paste(`${PRODUCE}\nowl\n^C${example}`, "reader"), { records: ["owl"], rest: [], hasEnded: true });
+  }
+});
+
+test("a record that only begins like a prompt is sent", () => {
+  const records = [
+    "100% wool",
+    "C# basics",
+    "lang:learn C#",
+    "ann@example.com:paid a full 50% today",
+    "[a] > b",
+    "% 5",
+  ];
+  assert.deepEqual(paste([PRODUCE, ...records, `$ ${LIST}`].join("\n"), "block").records, records);
+});
+
 test("each line of a transcript is a command, input, a record or output", () => {
   const [list, produce] = ["kafka-topics.sh --list", "kafka-console-producer.sh --topic <t>"];
   const warning = "[2024-05-01 10:00:00,123] WARN [Producer] Error (org.apache.kafka.clients.NetworkClient)";
@@ -94,10 +122,7 @@ test("each line of a transcript is a command, input, a record or output", () => 
     "C:\\k>",
   ];
   for (const [text = "", kinds] of [
-    ...prompts.map((prompt) => [
-      `${prompt}${list}\norders\n\n${prompt}cd bin`,
-      ["$", "> ", "% "].includes(prompt) ? "cooi" : "cooc",
-    ]),
+    ...prompts.map((prompt) => [`${prompt}${list}\norders\n\n${prompt}cd bin`, prompt === "> " ? "cooi" : "cooc"]),
     [`${list}\nTopic: t\n\tTopic: t\nGROUP  TOPIC\ng    t    0    5\nt:0:5\nN=1\necho $N`, "coooooii"],
     [`$ ${produce}\n>a\n>${warning}\nmore of it\n\n>b\n>^C\n$ ${list}`, "croooric"],
     [`${produce}\r\nFirst event\rSecond event\n\n${list}`, "crroc"],

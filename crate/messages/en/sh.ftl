@@ -6,6 +6,16 @@ sh-unsupported = this console does not have `{ $what }`: { $advice }
 sh-use-for = use `&&`, `||`, or a loop such as `for i in $(seq 1 10); do echo $i; done`
 sh-use-file = write the text to a file first
 sh-use-seq = write the number, or count with `seq`
+sh-use-text = use escapes that give UTF-8 text, such as `\t`, `\x01` or `\u00e9`
+sh-use-words = write each word, or put text in quotes
+sh-use-variable = use a variable's plain value, or put text with `$` in single quotes
+sh-use-assignment = assign one whole value, as in `NAME="a b"`
+sh-use-substitution = use `$(…)`
+sh-use-single-quotes = put the script in single quotes, or run its commands directly
+sh-use-path = write the path, or put text with `~` in quotes
+sh-use-space = if the number is text, put a space after it
+sh-use-file-names = bash would replace it with file names. Write those, or put it in quotes
+sh-ambiguous-redirect = `{ $word }` is not one file name: put it in double quotes
 sh-syntax-error = syntax error near `{ $token }`: put text with `|&;<>()` in quotes
 sh-nesting-limit = commands are limited to { $max } levels of nesting here
 sh-not-closed = a quote or bracket inside this command is not closed

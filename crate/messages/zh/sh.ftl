@@ -6,6 +6,16 @@ sh-unsupported = 终端不支持 `{ $what }`：{ $advice }
 sh-use-for = 可以用 `&&`、`||`，或者 `for i in $(seq 1 10); do echo $i; done` 这样的循环
 sh-use-file = 请先把文本写入文件
 sh-use-seq = 请直接写数字，或用 `seq` 计数
+sh-use-text = 请使用结果为 UTF-8 文本的转义，例如 `\t`、`\x01` 或 `\u00e9`
+sh-use-words = 请逐个写出各个单词，或给文本加上引号
+sh-use-variable = 请直接使用变量的值，或把含有 `$` 的文本放在单引号中
+sh-use-assignment = 请一次赋予完整的值，例如 `NAME="a b"`
+sh-use-substitution = 请改用 `$(…)`
+sh-use-single-quotes = 请把脚本放在单引号中，或直接运行其中的命令
+sh-use-path = 请写出完整路径，或给含有 `~` 的文本加上引号
+sh-use-space = 如果这个数字是文本，请在它后面加一个空格
+sh-use-file-names = bash 会把它替换为文件名。请写出文件名，或给它加上引号
+sh-ambiguous-redirect = `{ $word }` 不是单个文件名：请给它加上双引号
 sh-syntax-error = `{ $token }` 附近有语法错误：含有 `|&;<>()` 的文本要加引号
 sh-nesting-limit = 命令最多嵌套 { $max } 层
 sh-not-closed = 命令里有引号或括号没有闭合

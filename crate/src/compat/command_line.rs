@@ -63,7 +63,9 @@ impl ToolKind {
 pub fn parse(line: &str) -> Result<CommandLine, String> {
     let script = match sh::parse(line) {
         Err(SyntaxError::Incomplete) => return Ok(CommandLine { container: None, program: Program::Incomplete }),
-        Err(SyntaxError::Invalid(message)) => return Err(message.to_string()),
+        Err(SyntaxError::Invalid(message) | SyntaxError::IncompleteUnsupported(message)) => {
+            return Err(message.to_string());
+        }
         Ok(line) => line.script,
     };
     let mut stages = Vec::new();
@@ -78,7 +80,9 @@ pub fn parse(line: &str) -> Result<CommandLine, String> {
         [] => (None, &[][..]),
         [Some(words)] => (None, words.as_slice()),
         [Some(source), Some(words)] => match source.split_first() {
-            Some((name, args)) if name == "echo" => (Some(sh::echo(args)), words.as_slice()),
+            Some((name, args)) if name == "echo" => {
+                (Some(sh::echo(args).map_err(|error| error.to_string())?), words.as_slice())
+            }
             Some((name, args)) if name == "printf" => {
                 (Some(sh::printf(args).map_err(|error| error.to_string())?), words.as_slice())
             }

@@ -65,19 +65,20 @@ impl Shell<'_> {
         }
         let (files, tool) = (&mut self.console.files, ToolKind::from_name(name));
         let has_suffix = |suffix: &str| args.iter().any(|arg| arg.ends_with(suffix));
-        let installed = || Outcome::remark(message!("console-installed"));
+        let installed = || Outcome::ignored().hint(message!("console-installed"));
         Ok(match name {
             // The simulator has formatted the nodes' disks.
             _ if tool == Some(ToolKind::Storage) && args.iter().any(|arg| arg == "format") => installed(),
             _ if let Some(kind) = tool => self.start_tool(call, kind)?,
-            "" | "true" | ":" | "rem" | "REM" | "::" | "@echo" => Outcome::default(),
+            "" | "true" | ":" => Outcome::default(),
+            "rem" | "REM" | "::" | "@echo" => Outcome::ignored(),
             "false" => Outcome { status: 1, ..Outcome::default() },
             "help" => Outcome::remark(help()).offer("kafka-topics.sh --bootstrap-server localhost:9092 --list"),
             "clear" | "cls" => {
                 self.console.terminals[terminal].clear();
                 Outcome::default()
             }
-            "echo" => Outcome::text(sh::echo(args)),
+            "echo" => Outcome::text(sh::echo(args)?),
             "printf" => Outcome::text(sh::printf(args)?),
             "seq" => Outcome::text(sh::seq(args)?),
             "hostname" => Outcome::text("localhost\n".to_owned()),
@@ -108,6 +109,10 @@ impl Shell<'_> {
             "docker" => self.nodes().docker(call)?,
             "ps" | "jps" => Outcome::text(self.nodes().list_processes(name == "ps")),
             "kill" => self.nodes().kill(call)?,
+            // The parser has compiled each script that the console can run.
+            "sh" | "bash" | "zsh" if call.input.is_some() || !call.operands().is_empty() => {
+                Outcome::refusal(message!("sh-only", usage = format!("{name} -c 'COMMANDS'")))
+            }
             "sh" | "bash" | "zsh" | "exit" => self.enter_container(call),
             "kafka-server-start" => self.nodes().start_server(call)?,
             "kafka-server-stop" => self.nodes().stop_server(call)?,
@@ -120,7 +125,7 @@ impl Shell<'_> {
                 error.hint(message!("console-see-help")).offer("help").limited(limit)
             }
             "zookeeper-server-start" | "zookeeper-server-stop" | "zkServer" => {
-                Outcome::remark(message!("console-no-zookeeper"))
+                Outcome::ignored().hint(message!("console-no-zookeeper"))
             }
             _ if let Some(tool) = AbsentTool::from_name(name) => self.corrector().absent_tool(call, &tool),
             _ if call.is_one_of(INSTALLERS) || has_suffix("-version") => installed(),

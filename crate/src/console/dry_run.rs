@@ -30,7 +30,7 @@ const CALLS_MAX: usize = 200;
 pub struct DryLine {
     /// The next line continues it.
     is_incomplete: bool,
-    /// The console cannot parse it.
+    /// The console cannot parse it, or will refuse it when it is complete.
     is_invalid: bool,
     /// It has an error that is no limit of the console.
     has_mistake: bool,
@@ -55,6 +55,8 @@ struct ListedCall {
     /// The tool refuses its arguments as they are written.
     is_refused: bool,
     reads_terminal: bool,
+    /// What a pipe, a file or a here-document gives it.
+    input: String,
     /// The arguments that stand for a value of the reader's.
     placeholders: Vec<String>,
     /// As it is written, if the broker's address is one of those or an unset variable.
@@ -87,11 +89,16 @@ impl DryRun {
         let terminal = &self.console.terminals[0];
         let failures = &terminal.outcome.failures;
         let editor = terminal.editing.as_ref().map(|file| message!("console-needs-editor", path = file.path));
+        let (is_invalid, later_limit) = match sh::parse(&text) {
+            Err(SyntaxError::Invalid(_)) => (true, None),
+            Err(SyntaxError::IncompleteUnsupported(limit)) => (true, Some(limit)),
+            _ => (false, None),
+        };
         DryLine {
             is_incomplete: !terminal.continued.is_empty(),
-            is_invalid: !failures.is_empty() && matches!(sh::parse(&text), Err(SyntaxError::Invalid(_))),
+            is_invalid,
             has_mistake: failures.iter().any(|failure| failure.limit.is_none()),
-            limit: failures.iter().find_map(|failure| failure.limit.clone()).or(editor),
+            limit: failures.iter().find_map(|failure| failure.limit.clone()).or(editor).or(later_limit),
             ..*self.console.dry_line.take().unwrap_or_default()
         }
     }
@@ -124,7 +131,7 @@ impl ListedCall {
 
 /// Also the optional parts of a synopsis, such as `[--partition N]`. A format or a pattern in quotes is none.
 fn placeholders(arguments: &Arguments) -> Vec<String> {
-    let is_one = |(index, Field { value, source }): &(usize, &Field)| {
+    let is_one = |(index, Field { value, source, .. }): &(usize, &Field)| {
         let flag = arguments.flags().find(|(at, ..)| at + 1 == *index).map_or("", |(_, flag, _)| flag);
         let is_literal = source.contains(['"', '\'']) && !["topic", "group", "entity-name"].contains(&flag);
         // A word in place of a number is a mistake, unless it is in capitals or in another language.
@@ -168,6 +175,7 @@ impl Shell<'_> {
             program: kind.script(),
             is_refused: refusal.is_some(),
             reads_terminal: call.input.is_none() && kind.reads_input(call.args),
+            input: call.input.unwrap_or_default().to_owned(),
             placeholders: placeholders(&given),
             address_placeholder: address_placeholder(kind, &given),
             properties,

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use regex_lite::Regex;
+
 use super::commands::Call;
 use super::logs::{LOG_DIRS, NodeFiles, is_log_root, is_partition, list_entry, matches};
 use super::outcome::{Done, Outcome};
@@ -170,6 +172,31 @@ impl Files {
         stock.chain([format!("{}/", LOG_DIRS[0])]).chain(self.texts.keys().cloned()).collect()
     }
 
+    /// Whether bash could find a file for a pattern. A bracket expression is taken to match any character.
+    pub fn may_match(&self, pattern: &str) -> bool {
+        let absolute =
+            self.absolute(&if pattern.starts_with('/') { pattern.to_owned() } else { format!("./{pattern}") });
+        if LOG_DIRS.iter().any(|directory| is_below(&absolute, directory)) {
+            return true;
+        }
+
+        let mut expression = "^".to_owned();
+        let mut chars = absolute.chars();
+        while let Some(c) = chars.next() {
+            match c {
+                '*' => expression += "[^/]*",
+                '?' => expression += "[^/]",
+                '[' if let Some((_, after)) = chars.as_str().split_once(']') => {
+                    expression += "[^/]";
+                    chars = after.trim_start_matches(']').chars();
+                }
+                c => expression += &regex_lite::escape(&c.to_string()),
+            }
+        }
+        let expression = Regex::new(&(expression + "(/|$)"));
+        expression.is_ok_and(|expression| self.known_paths().iter().any(|path| expression.is_match(path)))
+    }
+
     fn is_directory(&self, absolute: &str) -> bool {
         self.known_paths().iter().any(|known| is_below(known, absolute))
     }
@@ -218,7 +245,7 @@ impl Files {
             return Err(message!("sh-usage", usage = format!("{} FILE FILE", call.name)).into());
         };
         if file_name(from.trim_end_matches('/')).starts_with("kafka") && !from.ends_with(".properties") {
-            return Ok(Outcome::remark(message!("console-installed")));
+            return Ok(Outcome::ignored().hint(message!("console-installed")));
         }
         let read = self.read(cluster, call.node, call.name, &[from.to_owned()])?;
         let to =

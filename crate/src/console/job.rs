@@ -12,7 +12,7 @@ use super::{Check, Cluster, Console, TerminalLineKind};
 use crate::message::{Message, message};
 use crate::node::{ConsoleInput, EventId};
 use crate::ordered::{BTreeMap, BTreeSet};
-use crate::sh::{Field, Operation, Scope, Script, Statement, Word};
+use crate::sh::{Field, Operation, Scope, Script, Statement, Word, unsupported};
 use crate::tools::INTERRUPTED;
 
 const COMMANDS_MAX: usize = 5_000;
@@ -37,6 +37,8 @@ pub(super) struct Job {
     limit: Option<Message>,
     /// Whether the words of the current command have a variable that is not set.
     pub has_unset_variable: bool,
+    /// All that the line has used so far.
+    unset_variables: BTreeSet<String>,
     pub has_process: bool,
     pub reads_terminal: bool,
     /// A loop prints each hint and offer once.
@@ -60,6 +62,12 @@ impl Job {
 
     pub fn has_more(&self) -> bool {
         self.next < self.script.len()
+    }
+
+    /// Whether a variable that is not set has stayed in this text.
+    pub fn has_unset_variable_in(&self, text: &str) -> bool {
+        let mut names = self.unset_variables.iter();
+        names.any(|name| text.contains(&format!("${name}")) || text.contains(&format!("${{{name}}}")))
     }
 
     pub fn spend(&mut self, commands: usize, bytes: usize) -> Check {
@@ -183,8 +191,9 @@ impl Shell<'_> {
                 drop(job.outputs.insert(*capture, job.captures.pop().unwrap_or_default()))
             }
             Operation::BeginLoop(words) => {
-                let values = self.expand(words)?.into_iter().map(|field| field.value).collect();
-                self.job.loops.push(values);
+                let fields = self.expand(words)?;
+                self.refuse_file_patterns(&fields)?;
+                self.job.loops.push(fields.into_iter().map(|field| field.value).collect());
             }
             Operation::NextValue { variable, end } => match job.loops.last_mut().and_then(VecDeque::pop_front) {
                 Some(value) => {
@@ -200,11 +209,22 @@ impl Shell<'_> {
     pub fn expand(&mut self, words: &[Word]) -> Check<Vec<Field>> {
         let mut fields = Vec::new();
         for word in words {
+            if word.is_split() && self.variable("IFS").is_some() {
+                return Err(unsupported("IFS", message!("sh-use-words")));
+            }
             let more = word.fields(self)?;
             self.job.spend(0, more.iter().map(|field| field.value.len() + 1).sum())?;
             fields.extend(more);
         }
         Ok(fields)
+    }
+
+    /// Bash leaves a pattern as it is if no file matches, and so does the console.
+    pub fn refuse_file_patterns(&self, fields: &[Field]) -> Check {
+        match fields.iter().find(|field| field.is_pattern && self.console.files.may_match(&field.value)) {
+            Some(pattern) => Err(unsupported(&pattern.value, message!("sh-use-file-names"))),
+            None => Ok(()),
+        }
     }
 }
 
@@ -223,6 +243,7 @@ impl Scope for Shell<'_> {
 
     fn note_unset(&mut self, name: &str) {
         self.job.has_unset_variable = true;
+        self.job.unset_variables.insert(name.to_owned());
         if let Some(line) = &mut self.console.dry_line {
             line.note_unset(name, &self.console.variables);
         }

@@ -15,6 +15,8 @@ const FAILURES_MAX: usize = 8;
 pub struct LineOutcome {
     /// It is running, and is not waiting for a line.
     pub(super) is_busy: bool,
+    /// It has a command that is neither a comment nor an installation step.
+    pub(super) has_run: bool,
     /// As with `set -o pipefail`, a command in front of a pipe counts. One in front of `||` does not, nor does Ctrl-C.
     pub(super) failures: Vec<CommandFailure>,
     pub(super) repairs: Vec<Repair>,

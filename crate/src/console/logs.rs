@@ -237,6 +237,10 @@ impl NodeFiles<'_> {
         let args =
             arguments.0.iter().map(|field| if field.value == given { found.join(",") } else { field.value.clone() });
         let mut outcome = container.dump(&args.collect::<Vec<_>>());
+        // Kafka's tool only warns of a file that it does not know, and exits with 0.
+        if outcome.status == 0 && !found.iter().any(|path| dump_log::is_dumped(path)) {
+            outcome.error = outcome.stderr.lines().next().map(str::to_owned);
+        }
         if call.prints_to_terminal
             && let Some((end, _)) = outcome.stdout.match_indices('\n').nth(DUMP_LINES_MAX - 1)
             && end + 1 < outcome.stdout.len()

@@ -156,7 +156,9 @@ impl Console {
                 false => terminal.push(TerminalLineKind::Input, line),
             }
             match sh::parse(&text) {
-                Err(SyntaxError::Incomplete) => terminal.continued = text + "\n",
+                Err(SyntaxError::Incomplete | SyntaxError::IncompleteUnsupported(_)) => {
+                    terminal.continued = text + "\n"
+                }
                 Err(SyntaxError::Invalid(message)) => {
                     terminal.status = 1;
                     let failure = CommandFailure::exit(sh::without_prompt(&text), 1);

@@ -74,10 +74,10 @@ impl NodeCommands<'_> {
             "logs" => return Ok(Outcome::refusal(message!("console-no-server-log")).offer("docker ps")),
             "" | "version" | "info" | "run" | "pull" | "build" | "images" | "network" | "volume" | "apply"
             | "create" => {
-                return Ok(Outcome::remark(message!("console-installed")));
+                return Ok(Outcome::ignored().hint(message!("console-installed")));
             }
             "up" if !self.cluster.node_ids().iter().any(|node| self.cluster.is_stopped(*node)) => {
-                return Ok(Outcome::remark(message!("console-installed")));
+                return Ok(Outcome::ignored().hint(message!("console-installed")));
             }
             "up" => NodeCommand::Start,
             "down" | "restart" => NodeCommand::ShutDown,

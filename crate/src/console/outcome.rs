@@ -18,6 +18,10 @@ pub(super) struct Outcome {
     pub offers: Vec<Offer>,
     /// What the console lacks, if the command fails and no hint says so.
     pub limit: Option<Message>,
+    /// A line of `stderr` that says why the command has done nothing, although its status is 0.
+    pub error: Option<String>,
+    /// The console accepts the command, and does nothing for it.
+    pub is_ignored: bool,
     /// How long the next command waits for this one's effect.
     pub pause: Option<Duration>,
 }
@@ -41,6 +45,10 @@ impl Outcome {
     /// A success that has only a remark.
     pub fn remark(hint: Message) -> Outcome {
         Outcome::default().hint(hint)
+    }
+
+    pub fn ignored() -> Outcome {
+        Outcome { is_ignored: true, ..Outcome::default() }
     }
 
     /// The console cannot do it.

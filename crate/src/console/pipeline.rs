@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use super::absent::{followed_file, meant_command};
 use super::job::Shell;
 use super::limits::as_limit;
+use super::line_outcome::CommandFailure;
 use super::outcome::{Offer, Outcome};
 use super::stage::{Copied, Sink, Stage};
 use super::{Check, ConsoleEventKind, Process, TerminalLineKind, pasted_characters};
@@ -29,7 +30,7 @@ pub(super) struct Pipeline {
     pub is_closed: bool,
 }
 
-fn reads_pipe(name: &str) -> bool {
+pub(super) fn reads_pipe(name: &str) -> bool {
     name == "tee" || FILTERS.iter().any(|(filter, ..)| *filter == name) || ToolKind::from_name(name).is_some()
 }
 
@@ -107,6 +108,7 @@ impl Shell<'_> {
             _ => self.run_command(&call).map(|outcome| self.on_foreground(outcome, &stage, &stdout)),
         };
         let outcome = done.unwrap_or_else(|outcome| *outcome);
+        self.line_outcome().has_run |= !outcome.is_ignored;
         if outcome.status != 0 && outcome.stdout.is_empty() {
             // No tool starts for nothing, and a filter does not hide the exit code of a refusal.
             self.job.pipeline.stages.clear();
@@ -185,6 +187,9 @@ impl Shell<'_> {
         self.write_error(&stderr, &outcome.stderr, outcome.stderr_message.as_ref())?;
         self.job.status = outcome.status;
         self.note_status(&source);
+        if outcome.error.is_some() && self.job.failure.is_none() {
+            self.job.failure = Some(CommandFailure { error: outcome.error.take(), ..CommandFailure::exit(&source, 0) });
+        }
         if ![0, INTERRUPTED].contains(&outcome.status) {
             self.fail_trial(&outcome);
         }

@@ -6,7 +6,9 @@ use super::Check;
 use super::commands::Call;
 use super::job::Shell;
 use super::outcome::Outcome;
-use crate::sh::{Command, Field, Filter, Redirection, Repair, Stream};
+use super::pipeline::reads_pipe;
+use crate::message::message;
+use crate::sh::{Command, Field, Filter, Redirection, Repair, Stream, Word};
 use crate::tools::ToolKind;
 use crate::tools::command_line::Launch;
 
@@ -54,7 +56,12 @@ impl Shell<'_> {
             self.console.variables.set(name, &value)?;
         }
         let words: Vec<String> = fields.iter().map(|field| field.value.clone()).collect();
-        if self.job.has_unset_variable && ToolKind::from_name(&Launch::of(&words).name).is_some() {
+        // The other commands expand a pattern themselves, or never read their files.
+        let name = Launch::of(&words).name;
+        if reads_pipe(&name) || name == "echo" || name == "printf" {
+            self.refuse_file_patterns(&fields)?;
+        }
+        if self.job.has_unset_variable && ToolKind::from_name(&name).is_some() {
             self.line_outcome().add_repair(Repair::UnsetVariable);
         }
         let Command { source, range, is_background, .. } = command.clone();
@@ -63,7 +70,7 @@ impl Shell<'_> {
         for redirection in &command.redirections {
             match redirection {
                 Redirection::Input(path) => {
-                    let path = path.value(self)?;
+                    let path = self.path(path)?;
                     match self.console.files.read(self.cluster, self.node_of(None), "bash", &[path]) {
                         Ok(read) => stage.input = Some(self.hinted(read).stdout),
                         Err(outcome) => return Ok(Err(outcome)),
@@ -74,7 +81,7 @@ impl Shell<'_> {
                     stage.input = Some(if text.is_empty() || text.ends_with('\n') { text } else { text + "\n" });
                 }
                 Redirection::Output { stream, path, appends } => {
-                    let sink = match path.value(self)?.as_str() {
+                    let sink = match self.path(path)?.as_str() {
                         "/dev/null" | "nul" | "NUL" => Sink::Null,
                         "/dev/stdout" => stage.stdout.clone(),
                         "/dev/stderr" => stage.stderr.clone(),
@@ -91,6 +98,16 @@ impl Shell<'_> {
         }
         self.job.spend(0, stage.input.as_ref().map_or(0, String::len))?;
         Ok(Ok(stage))
+    }
+
+    /// The file of a redirection.
+    fn path(&mut self, word: &Word) -> Check<String> {
+        let fields = self.expand(std::slice::from_ref(word))?;
+        self.refuse_file_patterns(&fields)?;
+        match fields.as_slice() {
+            [path] => Ok(path.value.clone()),
+            _ => Err(message!("sh-ambiguous-redirect", word = word.source)),
+        }
     }
 
     fn open_file(&mut self, path: &str, appends: bool) -> Check<String> {

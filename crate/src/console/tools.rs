@@ -17,6 +17,9 @@ impl Shell<'_> {
         if arguments.flags().any(|(_, flag, value)| flag.ends_with("json-file") && value.is_some_and(is_inline_json)) {
             self.line_outcome().add_repair(Repair::InlineJson);
         }
+        if call.input.is_some_and(|input| self.job.has_unset_variable_in(input)) {
+            self.line_outcome().add_repair(Repair::UnsetVariable);
+        }
         if self.console.dry_line.is_some() {
             return self.list_tool(call, kind);
         }

@@ -3,6 +3,8 @@
 //! In: a command line as a tutorial prints it, with its prompt, typographic quotes and Windows paths. Out: a [`Script`],
 //! which is a flat list of operations, so that a keyframe can hold a position in it.
 
+mod braces;
+mod escapes;
 mod filter;
 mod parser;
 mod prompt;
@@ -10,11 +12,12 @@ mod repairs;
 mod text;
 mod word;
 
+pub use self::escapes::Escapes;
 pub use self::filter::{FILTERS, Filter};
 pub use self::parser::{SyntaxError, parse};
 pub use self::prompt::without_prompt;
 pub use self::repairs::Repair;
-pub use self::text::{echo, printf, seq, unescape};
+pub use self::text::{echo, printf, seq};
 pub use self::word::{Field, Scope, Word, is_name, quote};
 use crate::message::{Message, message};
 
@@ -26,6 +29,17 @@ pub fn check_length(bytes: usize) -> Result<(), Message> {
         return Err(message!("sh-text-limit", max = TEXT_BYTES_MAX >> 10));
     }
     Ok(())
+}
+
+/// The refusal of syntax that bash has and the console lacks. It quotes only the start of a long text.
+pub fn unsupported(syntax: &str, advice: Message) -> Message {
+    const CHARS_MAX: usize = 60;
+
+    let mut what: String = syntax.chars().take_while(|c| *c != '\n').take(CHARS_MAX).collect();
+    if what.len() < syntax.len() {
+        what.push('…');
+    }
+    message!("sh-unsupported", what, advice)
 }
 
 #[derive(Debug)]

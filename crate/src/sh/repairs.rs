@@ -23,6 +23,8 @@ pub enum Repair {
     Placeholder,
     UnsetVariable,
     InlineJson,
+    /// Around JSON or a template, where bash would expand them.
+    Braces,
 }
 
 #[derive(Debug, Default)]

@@ -1,52 +1,43 @@
 //! `echo`, `printf` and `seq`.
 
-use super::check_length;
+use super::{Escapes, check_length};
 use crate::message::{Message, message};
 
-/// Replaces `\n`, `\r`, `\t` and `\\`, and `\xNN` if `has_hex`. Any other backslash stays.
-pub fn unescape(mut text: &str, has_hex: bool) -> Vec<u8> {
-    let mut bytes = Vec::new();
-    while let Some((before, after)) = text.split_once('\\') {
-        let hex = after.get(1..3).and_then(|digits| u8::from_str_radix(digits, 16).ok());
-        let (byte, length) = match (after.bytes().next(), hex) {
-            (Some(b'n'), _) => (b'\n', 1),
-            (Some(b'r'), _) => (b'\r', 1),
-            (Some(b't'), _) => (b'\t', 1),
-            (Some(b'\\'), _) => (b'\\', 1),
-            (Some(b'x'), Some(byte)) if has_hex => (byte, 3),
-            _ => (b'\\', 0),
-        };
-        bytes.extend_from_slice(before.as_bytes());
-        bytes.push(byte);
-        text = after.get(length..).unwrap_or_default();
-    }
-    bytes.extend_from_slice(text.as_bytes());
-    bytes
-}
+const PRINTF_USAGE: &str = "printf FORMAT [VALUE]...";
 
-fn unescape_text(text: &str) -> String {
-    String::from_utf8_lossy(&unescape(text, false)).into_owned()
-}
-
-pub fn echo(args: &[String]) -> String {
-    let is_option = |arg: &&String| ["-e", "-n", "-en", "-ne"].contains(&arg.as_str());
+pub fn echo(args: &[String]) -> Result<String, Message> {
+    let is_option = |arg: &&String| {
+        arg.strip_prefix('-').is_some_and(|letters| !letters.is_empty() && letters.chars().all(|c| "neE".contains(c)))
+    };
     let (options, words) = args.split_at(args.iter().take_while(is_option).count());
-    let has = |option| options.iter().any(|given| given.contains(option));
-    let text = if has('e') { unescape_text(&words.join(" ")) } else { words.join(" ") };
-    if has('n') { text } else { text + "\n" }
+    let options = options.concat();
+
+    let mut text = words.join(" ");
+    if options.rfind('e') > options.rfind('E') {
+        text = Escapes::Echo.text(&text)?;
+    }
+    if !options.contains('n') {
+        text.push('\n');
+    }
+    Ok(text)
 }
 
 /// The format is used again while there are arguments. A `%` that begins no conversion is text.
 pub fn printf(args: &[String]) -> Result<String, Message> {
-    let (format, values) =
-        args.split_first().ok_or_else(|| message!("sh-usage", usage = "printf FORMAT [VALUE]..."))?;
-    let (format, mut values, mut text) = (unescape_text(format), values.iter(), String::new());
+    let (format, values) = match args {
+        [dashes, format, values @ ..] if dashes == "--" => (format, values),
+        [flag, ..] if flag == "-v" => return Err(message!("sh-only", usage = PRINTF_USAGE)),
+        [format, values @ ..] => (format, values),
+        [] => return Err(message!("sh-usage", usage = PRINTF_USAGE)),
+    };
+    let mut values = values.iter();
+    let mut text = String::new();
     loop {
         let (mut rest, unused) = (format.as_str(), values.len());
         while let Some((before, after)) = rest.split_once('%') {
             let (width, conversion) =
                 after.split_at(after.find(|c: char| !c.is_ascii_digit() && c != '-').unwrap_or(0));
-            text += before;
+            text += &Escapes::Printf.text(before)?;
             if !conversion.starts_with(['s', 'd', 'i']) {
                 if values.len() > 0 && !after.starts_with('%') {
                     return Err(message!("sh-printf-conversions"));
@@ -63,7 +54,7 @@ pub fn printf(args: &[String]) -> Result<String, Message> {
             text.extend(if width.starts_with('-') { [value, &padding] } else { [&padding, value] });
             rest = &conversion[1..];
         }
-        text += rest;
+        text += &Escapes::Printf.text(rest)?;
         check_length(text.len())?;
         if values.len() == 0 || values.len() == unused {
             return Ok(text);

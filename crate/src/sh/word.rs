@@ -4,21 +4,29 @@ use super::check_length;
 use crate::message::Message;
 use crate::pasted::is_dash;
 
-#[derive(Debug, Clone, Default)]
+pub(super) const WILDCARDS: [char; 3] = ['*', '?', '['];
+
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct Word {
     /// As it was written.
     pub source: String,
     pub(super) parts: Vec<Part>,
+    /// It has a `*`, `?` or `[` outside of quotes.
+    pub(super) has_wildcard: bool,
+    /// It is `NAME=VALUE` after `export`, which is not split.
+    pub(super) is_declaration: bool,
 }
 
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum Part {
     Text(String),
-    /// `unset` replaces it if it is not set. That is its own spelling, unless it has a default.
+    /// Text of a variable's default, which is split as the variable's value would be.
+    Unquoted(String),
+    /// It stays as it is `written` if it is not set and has no default.
     Variable {
         name: String,
-        unset: String,
-        has_default: bool,
+        written: String,
+        default: Option<Word>,
         is_quoted: bool,
     },
     /// What an `Operation::Capture` has collected.
@@ -34,11 +42,13 @@ pub struct Field {
     pub value: String,
     /// Gives the value when it is parsed again.
     pub source: String,
+    /// Bash would replace it with the names of the files that it matches, if there are any.
+    pub is_pattern: bool,
 }
 
 impl Field {
     pub fn new(value: &str) -> Field {
-        Field { value: value.to_owned(), source: quote(value) }
+        Field { value: value.to_owned(), source: quote(value), is_pattern: false }
     }
 }
 
@@ -51,7 +61,7 @@ pub trait Scope {
 
 impl Word {
     pub(super) fn text(text: &str) -> Word {
-        Word { source: quote(text), parts: vec![Part::Text(text.to_owned())] }
+        Word { source: quote(text), parts: vec![Part::Text(text.to_owned())], ..Word::default() }
     }
 
     pub(super) fn push(&mut self, c: char) {
@@ -85,79 +95,123 @@ impl Word {
         word
     }
 
-    /// Its text with the quotes removed and nothing expanded. `None` if it has a command substitution.
+    /// Its text with the quotes removed, and no variable set. `None` if it has a command substitution.
     pub fn unexpanded(&self) -> Option<String> {
-        let texts = self.parts.iter().map(|part| match part {
-            Part::Text(text) | Part::Variable { unset: text, .. } => Some(text.as_str()),
-            Part::Output { .. } => None,
-        });
-        texts.collect()
+        let mut text = String::new();
+        for part in &self.parts {
+            match part {
+                Part::Variable { default: Some(default), .. } => text += &default.unexpanded()?,
+                part => text += part.written()?,
+            }
+        }
+        Some(text)
     }
 
     /// The word itself if it is a path such as `$KAFKA_BIN/kafka-topics.sh`, of which only the end matters.
     pub fn path_of_program(&self) -> Option<Field> {
-        let Some(Part::Text(end)) = self.parts.last() else { return None };
-        let is_path = end.contains(['/', '\\']) && self.parts.len() > 1;
-        Some(Field { value: self.unexpanded().filter(|_| is_path)?, source: self.source.clone() })
+        match self.parts.as_slice() {
+            [_, .., Part::Text(end)] if end.contains(['/', '\\']) => {
+                Some(Field { value: self.unexpanded()?, source: self.source.clone(), is_pattern: false })
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether it has a variable or a command substitution whose value is split into fields.
+    pub fn is_split(&self) -> bool {
+        let is_unquoted = |part: &Part| {
+            matches!(part, Part::Variable { is_quoted: false, .. } | Part::Output { is_quoted: false, .. })
+        };
+        !self.is_declaration && self.parts.iter().any(is_unquoted)
     }
 
     /// Unquoted values are split at white space.
     pub fn fields(&self, scope: &mut dyn Scope) -> Result<Vec<Field>, Message> {
-        if let Some((first, last)) = self.number_range() {
-            let numbers = super::seq(&[first.to_owned(), last.to_owned()])?;
-            return Ok(numbers.lines().map(Field::new).collect());
+        let mut expansion = Expansion { splits: self.is_split(), ..Expansion::default() };
+        expansion.add_word(self, scope)?;
+        expansion.end_field();
+
+        let mut fields = expansion.fields;
+        if let [field] = fields.as_mut_slice() {
+            field.source.clone_from(&self.source);
         }
-        let values = self.expand(scope, true)?;
-        Ok(match values.as_slice() {
-            [value] => vec![Field { value: value.clone(), source: self.source.clone() }],
-            _ => values.iter().map(|value| Field::new(value)).collect(),
-        })
+        for field in &mut fields {
+            field.is_pattern = (self.has_wildcard || expansion.splits) && field.value.contains(WILDCARDS);
+        }
+        Ok(fields)
     }
 
-    /// For an assignment or a redirection, where nothing is split.
+    /// For an assignment or a here-document, where nothing is split.
     pub fn value(&self, scope: &mut dyn Scope) -> Result<String, Message> {
-        Ok(self.expand(scope, false)?.concat())
+        let mut expansion = Expansion::default();
+        expansion.add_word(self, scope)?;
+        Ok(expansion.current.unwrap_or_default())
     }
+}
 
-    /// `{1..10}`.
-    fn number_range(&self) -> Option<(&str, &str)> {
-        let (first, last) = self.source.strip_prefix('{')?.strip_suffix('}')?.split_once("..")?;
-        (first.parse::<i64>().ok()? <= last.parse().ok()?).then_some((first, last))
+impl Part {
+    /// Without quotes. `None` for a command substitution.
+    pub(super) fn written(&self) -> Option<&str> {
+        match self {
+            Part::Text(text) | Part::Unquoted(text) | Part::Variable { written: text, .. } => Some(text),
+            Part::Output { .. } => None,
+        }
     }
+}
 
-    fn expand(&self, scope: &mut dyn Scope, splits: bool) -> Result<Vec<String>, Message> {
-        let (mut values, mut current, mut bytes) = (Vec::new(), None::<String>, 0);
-        for part in &self.parts {
+/// The fields of a word, while it is expanded.
+#[derive(Default)]
+struct Expansion {
+    splits: bool,
+    fields: Vec<Field>,
+    /// `None` between two fields. Quotes begin a field even if they are empty.
+    current: Option<String>,
+    bytes: usize,
+}
+
+impl Expansion {
+    fn add_word(&mut self, word: &Word, scope: &mut dyn Scope) -> Result<(), Message> {
+        for part in &word.parts {
             let (text, is_quoted) = match part {
                 Part::Text(text) => (text.clone(), true),
+                Part::Unquoted(text) => (text.clone(), false),
                 Part::Output { capture, is_quoted } => {
-                    (scope.output(*capture).trim_end_matches('\n').into(), *is_quoted)
+                    (scope.output(*capture).trim_end_matches('\n').to_owned(), *is_quoted)
                 }
-                Part::Variable { name, unset, has_default, is_quoted } => {
-                    let value = scope.variable(name).unwrap_or_else(|| {
-                        if !has_default {
-                            scope.note_unset(name);
-                        }
-                        unset.clone()
-                    });
-                    (value, *is_quoted)
-                }
+                Part::Variable { name, written, default, is_quoted } => match (scope.variable(name), default) {
+                    (Some(value), None) => (value, *is_quoted),
+                    (Some(value), Some(_)) if !value.is_empty() => (value, *is_quoted),
+                    (_, Some(default)) => {
+                        self.add_word(default, scope)?;
+                        continue;
+                    }
+                    (None, None) => {
+                        scope.note_unset(name);
+                        (written.clone(), true)
+                    }
+                },
             };
-            bytes += text.len();
-            check_length(bytes)?;
-            if is_quoted || !splits {
-                *current.get_or_insert_default() += &text;
+
+            self.bytes += text.len();
+            check_length(self.bytes)?;
+            if is_quoted || !self.splits {
+                *self.current.get_or_insert_default() += &text;
                 continue;
             }
             for c in text.chars() {
-                match c.is_ascii_whitespace() {
-                    true => values.extend(current.take()),
-                    false => current.get_or_insert_default().push(c),
+                match c {
+                    ' ' | '\t' | '\n' => self.end_field(),
+                    c => self.current.get_or_insert_default().push(c),
                 }
             }
         }
-        values.extend(current);
-        Ok(values)
+        Ok(())
+    }
+
+    fn end_field(&mut self) {
+        if let Some(value) = self.current.take() {
+            self.fields.push(Field::new(&value));
+        }
     }
 }
 

@@ -12,6 +12,8 @@ mod own_file;
 mod random;
 mod shares;
 mod shell;
+#[cfg(target_os = "linux")]
+mod shell_words;
 mod tool_files;
 mod tutorials;
 

@@ -42,6 +42,7 @@ fn every_usual_prompt_is_removed() {
         r"C:\kafka>",
         r"D:\Program Files\kafka> ",
         r"PS C:\kafka> ",
+        "$\u{a0}",
     ] {
         assert_eq!(playground.run(&format!("{prompt}echo '$ a > b'")), ["$ a > b"], "{prompt}");
     }
@@ -110,7 +111,7 @@ fn files_and_variables_are_shared_by_the_terminals_and_rewind_with_the_run() {
 #[test]
 fn a_variable_that_is_not_set_stays_and_is_named() {
     let mut playground = Playground::open("playground-single");
-    assert_eq!(playground.run("echo \"$5 in $USD\""), ["$5 in $USD"]);
+    assert_eq!(playground.run("echo \"5$ in $USD\""), ["5$ in $USD"]);
     assert!(playground.lines(0, Hint)[0].contains("`USD` is not set"));
 }
 
@@ -129,6 +130,22 @@ fn input_past_a_limit_and_absent_syntax_are_refused() {
         ("sleep 99999", "3600 seconds"),
         ("while true; do echo a; done", "does not have `while`"),
         ("echo $((1+1))", "does not have `$((…))`"),
+        ("echo {1..99999999999}", "128 KiB"),
+        (&format!("echo {}", "{,}".repeat(90)), "128 KiB"),
+        (&format!("echo {}", "{1..9999} ".repeat(90)), "128 KiB"),
+        (&format!("echo {}", "{a,".repeat(2_000)), "does not have `{a,{a,"),
+        ("echo {Z..a}", "does not have `{Z..a}`"),
+        ("echo ${X%.txt}", "does not have `${X%.txt}`"),
+        ("echo \"costs $5\"", "does not have `$5`"),
+        ("echo ~root", "does not have `~NAME`"),
+        ("echo 5>f", "does not have `5>`"),
+        ("echo *", "does not have `*`"),
+        ("X='c?nfig/[cp]*'; for f in $X; do true; done", "does not have `c?nfig/[cp]*`"),
+        ("X='a b'; echo > $X", "not one file name"),
+        ("bash -c \"for i in 1; do echo $i; done\"", "single quotes"),
+        ("bash -c \"echo '$X'\"", "single quotes"),
+        ("bash -c \"echo $(echo a)\"", "has only `bash -c"),
+        ("[ -f a ] || echo b", "does not have `[`"),
         ("echo a | grep -P a", "has only `grep"),
         ("echo a >", "a file name must follow"),
         ("echo a && && b", "syntax error near `&&`"),
@@ -137,6 +154,56 @@ fn input_past_a_limit_and_absent_syntax_are_refused() {
         playground.run(text);
         assert!(playground.lines(0, Hint).concat().contains(message), "{text}: {:?}", playground.lines(0, Hint));
         assert_eq!(playground.type_in(0, "echo $?"), ["1"], "{text}");
+    }
+}
+
+#[test]
+fn a_value_is_not_split_while_ifs_is_set() {
+    let mut playground = Playground::open("playground-single");
+    assert_eq!(playground.run("X=a,b; IFS=,; echo \"$X\"; echo $X"), ["a,b"]);
+    assert!(playground.lines(0, Hint)[0].contains("does not have `IFS`"));
+}
+
+#[test]
+fn no_line_of_a_refused_compound_command_runs() {
+    let mut playground = Playground::open("playground-single");
+    for (lines, name) in [
+        ("echo a | while read x; do\nBODY\ndone", "`while`"),
+        ("until false\ndo\nfor i in 1; do\nBODY\ndone\nBODY\ndone < f", "`until`"),
+        ("true && if [[ a < b ]]; then\nif true; then BODY; fi\nBODY\nelse\nBODY\nfi", "`if`"),
+        ("case $x in\na) case b in\nb|c) BODY ;;\nesac ;;\n*)\nBODY\n;;\nesac", "`case`"),
+        ("for ((i = 0; i < 2; i++)); do\nBODY\ndone", "`for ((…))`"),
+        ("for((;;))\ndo\nBODY\ndone", "`for ((…))`"),
+        ("for i in 1; do\necho $((i + 1))\nBODY\ndone", "`$((…))`"),
+        ("for i in 1 2; do\nBODY\nbreak\ndone", "`break`"),
+        ("select x in a; do\nBODY\ndone", "`do`"),
+        ("create() {\nBODY\n}", "`create() {…}`"),
+        ("function create\n{\nBODY\n}", "`function create {…}`"),
+        ("foreach ($i in 1..2) {\nBODY\n}", "`foreach ($i in 1..2) {…}`"),
+        ("[ -f a ] || {\nBODY\n}", "`[`"),
+        ("X=(\nBODY\n)", "`X=(…`"),
+        ("X=$(while true; do\nBODY\ndone)", "`while`"),
+    ] {
+        playground.act(line(0, "clear"));
+        for text in lines.replace("BODY", "echo body").lines().chain(["echo after"]) {
+            playground.act(line(0, text)).wait(1);
+        }
+        assert_eq!(playground.lines(0, Stdout), ["after"], "{lines}");
+        let hints = playground.lines(0, Hint);
+        assert!(hints.len() == 1 && hints[0].contains(name), "{lines}: {hints:?}");
+    }
+}
+
+#[test]
+fn templates_json_and_windows_paths_stay_as_they_are() {
+    let mut playground = Playground::open("playground-single");
+    for (text, printed) in [
+        ("echo {name} ${topic-name} [a,b]", "{name} ${topic-name} [a,b]"),
+        (r#"echo {\"a\":1,\"b\":2}"#, r#"{"a":1,"b":2}"#),
+        (r"echo C:\kafka\ .\data config\server.properties", r"C:\kafka\ .\data config\server.properties"),
+        (r"mkdir one\two; cd one\two; pwd", "/opt/kafka/one/two"),
+    ] {
+        assert_eq!(playground.run(text), [printed]);
     }
 }
 

@@ -1,10 +1,9 @@
 // A block of commands in one of the console's terminals. It enters a line whenever the terminal reads one.
 
 import type { PrintedLine, TerminalLine, TerminalView } from "../engine/index.js";
-import { KAFKA_COMMAND } from "../run/kafka-command.js";
 import { LineQueue } from "../run/line-queue.js";
 import type { LiveRun } from "../run/live-run.js";
-import { endsInput } from "../run/transcript.js";
+import { callsKafka, endsInput } from "../run/transcript.js";
 import { textOf } from "./blocks.js";
 import { patternsOf } from "./expected-output.js";
 import { Job, withScrollback, type Runnable } from "./job.js";
@@ -177,7 +176,7 @@ export class ShellJob extends Job {
       this.#lines.push({
         line: number,
         text: line,
-        isForKafka: KAFKA_COMMAND.test(line),
+        isForKafka: callsKafka(line),
         records: this.#queue.records(OWN),
       });
     this.startUs = this.progressUs = this.run.nowUs;

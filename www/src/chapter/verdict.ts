@@ -107,7 +107,7 @@ function repairProblems(
 ): RepairProblem[] {
   const text = verdictMessages[language];
   const isMeant = (kind: (typeof repairs)[number]): boolean =>
-    (kind === "windowsContinuation" && !POSIX_SHELLS.includes(block.language ?? "")) ||
+    ((kind === "windowsContinuation" || kind === "braces") && !POSIX_SHELLS.includes(block.language ?? "")) ||
     // The plan has left out each command that needs its value. This one is a container's name or the like.
     (kind === "placeholder" && block.isOptional === true);
   const counted = repairs.filter((kind) => !isMeant(kind));
@@ -188,8 +188,8 @@ function notesOf(outcome: Outcome, caveats: Caveat[], language: Language): strin
   return [...new Set(notes.flatMap((note) => note || []))];
 }
 
-function skipped(reason: string): Verdict {
-  return { status: "skipped", problems: [], repairs: [], hasOtherOutput: false, caveats: [], notes: [reason] };
+function skipped(...notes: string[]): Verdict {
+  return { status: "skipped", problems: [], repairs: [], hasOtherOutput: false, caveats: [], notes };
 }
 
 /** Some limits show only when a block runs. A command that has met one counts as left out. */
@@ -228,5 +228,8 @@ export function verdictOf(block: Marked, whole: Outcome, language: Language): Ve
   const hasOtherOutput =
     expected !== undefined && !obstacle && !outputs.some((printed) => isExpected(printed, expected.text));
   const status = problems.length > 0 || repairs.length > 0 || hasOtherOutput ? "failed" : "passed";
+  // The page leaves out the marks, `isOptional` among them, while a block runs and its commands are still to come.
+  const hasRunNothing = block.isOptional !== undefined && outcome.commands?.every(({ hasRun }) => !hasRun);
+  if (status === "passed" && hasRunNothing) return skipped(text.ranNothing, ...notes);
   return { status, problems, repairs, hasOtherOutput, caveats, notes };
 }

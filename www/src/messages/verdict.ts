@@ -26,6 +26,7 @@ const en = {
     placeholder: "a <placeholder> in place of a value",
     unsetVariable: "a variable that no block has set",
     inlineJson: "JSON in place of a file's name",
+    braces: "braces outside quotes, which bash expands into several words",
   } satisfies Record<Repair, string>,
   stopped: {
     text: "It got Ctrl-C before the next block, as the text says.",
@@ -47,6 +48,7 @@ const en = {
   didNotFail: "It is marked with data-step-fails, but did not fail.",
   failedAsMarked: (problem: string): string => `It failed, as marked: ${problem}`,
   receivedNothing: "Its consumer received no record.",
+  ranNothing: "it has run no command. Comments, output and installation steps do nothing here",
   onlyCompiled: "It compiles, and has nothing to run.",
   supplied: (names: string[]): string => `It ran with samples for: ${names.join(", ")}.`,
   noBroker: "It received nothing, since every broker is down.",
@@ -74,6 +76,7 @@ const zh: typeof en = {
     placeholder: "<占位符> 没有换成实际的值",
     unsetVariable: "使用了任何代码块都没有设置的变量",
     inlineJson: "在应写文件名的位置写了 JSON",
+    braces: "花括号没有放在引号内，bash 会把它展开为多个单词",
   },
   stopped: {
     text: "按正文的要求，已在下一个代码块之前用 Ctrl-C 停止。",
@@ -92,6 +95,7 @@ const zh: typeof en = {
   didNotFail: "它标记了 data-step-fails，但没有失败。",
   failedAsMarked: (problem) => `按标记失败：${problem}`,
   receivedNothing: "消费者没有收到任何消息。",
+  ranNothing: "没有运行任何命令。注释、输出和安装步骤在这里不起作用",
   onlyCompiled: "编译通过，没有可运行的语句。",
   supplied: (names) => `这些名字使用了示例值：${names.join("、")}。`,
   noBroker: "所有 broker 都已停止，它没有收到任何消息。",

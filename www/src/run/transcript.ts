@@ -1,20 +1,18 @@
 // Reads pasted text as a transcript: which of its lines were typed, and which were printed.
 
 import { KAFKA_COMMAND } from "./kafka-command.js";
+import { splitAtPrompt, withoutShellPrompt } from "./prompt.js";
 
 /** Not one that is continued, nor one before an option that a narrow page has moved to the next line. */
 const LINE_BREAK = /(?<![\\^`][ \t]*)\n(?![ \t]*\p{Dash}{1,2}(?!r[w-][x-])[a-z])/u;
 /** One that has neither a pipe nor a file for its input. `<topic>` is a placeholder. */
 const PRODUCER =
   /^[^|]*(kafka.console.producer(?=[^]*\s\p{Dash})|\b(kcat|kafkacat)\b(?![^]*\s\p{Dash}l\b)[^|<]*\s\p{Dash}P\b)([^<]|<[^\s<>]+>)*$/u;
-/** The prompts that no record or output begins with. The engine removes them. */
-const SHELL_PROMPT =
-  /^\s*(\([\w.-]+\) )?(([$➜❯]|\S*[~/]\S* [»❯]|[\w.-]+@\S+( \S+)? ?[$#%]|([\w.-]+:)?[~/]\S* ?\$|[a-z][\w.-]*\$|(ba)?sh-[\d.]+#)(\s|$)|\[[^\]]+\] ?[$#]|[\w~/-]*\][$#] |(PS )?[A-Z]:\\[^>]*>)/;
-/** Signs that are a prompt only if they stand before one of Kafka's commands. */
-const SIGN = /^\s*([>$]|% (?![A-Z]))/;
 const ROOT_PROMPT = /^\s*#\s*(?=[\w$./{}-]*kafka-[a-z.-]+\s+(-|\\|\S+\.properties))/;
 /** The prompt of a producer, and of a continued command. */
 const INPUT_PROMPT = /^\s*> ?/;
+/** kcat prints its messages after `% `. */
+const SENTENCE = /^[A-Z](?!\w*=)/;
 const LOG_LINE =
   /^>*\[\d{4}-[\d :,-]+\] (WARN|ERROR|INFO) (\[Producer clientId=|.*\((org\.apache\.)?kafka\.[\w.$]+\)\s*$)/;
 /** What a tool or its JVM prints before it reads. */
@@ -32,8 +30,9 @@ const HEADING = /^\s*[(（]?\d+([)）、]|\.\D)|^[^>].*[:：]\s*$/;
 /** A record can look the same, so it counts as a command only below a comment or a blank line. */
 const OTHER_COMMAND =
   /^\s*((docker(.compose)?|podman|kubectl|sudo|cd|ls|ps|echo|printf|curl|vim?) |(seq|sleep|kill) [-\d$%`]|export \w+=|(cat|tail) .*[./<>]|for \w+ in |(jps|ls|exit)\s*$|\S+\.(sh|bat)\b)/;
-/** As a terminal echoes the keys, with a remark or the next prompt. zsh prints only `%`. Ctrl-Z is Windows' Ctrl-D. */
-const ECHOED_KEY = /^(>* ?(\^[CDZ])+\s*(%|\S*\$|\[.*\][$#]|([#(（←]|\/\/|<-).*)?|>+%)$/;
+/** As a terminal echoes the keys, and what follows them. zsh prints only `%`. Ctrl-Z is Windows' Ctrl-D. */
+const ECHOED_KEY = /^(?:>* ?(?:\^[CDZ])+\s*(.*)|>+%)$/;
+const REMARK = /^([#(（←]|\/\/|<-)/;
 /** As an author writes them: `Ctrl-D`, `<CTRL+C>`, `(press Ctrl+C to exit)`. */
 const NAMED_KEY =
   /^[>\s]*[<[(（]?((press|hit|type|use) |按下? ?|使用 ?)?(ctrl|control) ?[+\p{Dash}]? ?[cdz]\b[>\])）]?\s*((to |[#(（]|退出|结束|停止).*)?$/iu;
@@ -51,25 +50,57 @@ export interface PastedLine {
   hasPrompts: boolean;
 }
 
-const isCommand = (line: string): boolean => KAFKA_COMMAND.test(line) || SHELL_PROMPT.test(line);
+/** Whether a line calls one of Kafka's tools, after any prompt. */
+export const callsKafka = (line: string): boolean =>
+  KAFKA_COMMAND.test(line) || KAFKA_COMMAND.test(withoutShellPrompt(line));
+
+type PromptTest = (line: string) => boolean;
+
+/**
+ * An ambiguous prompt counts if one of the lines has it before a known command.
+ * `>` alone never does, because it is also the producer's.
+ */
+function promptTestFor(lines: string[]): PromptTest {
+  const used = new Set<string>();
+  for (const line of lines) {
+    const { prompt = "", command = "" } = splitAtPrompt(line) ?? {};
+    const isKnown = KAFKA_COMMAND.test(command) || OTHER_COMMAND.test(command);
+    if (isKnown && !/^>+$/.test(prompt)) used.add(prompt);
+  }
+
+  return (line) => {
+    const split = splitAtPrompt(line);
+    if (!split) return false;
+    return !split.isAmbiguous || (used.has(split.prompt) && !SENTENCE.test(split.command));
+  };
+}
+
+const isCommand = (line: string, hasPrompt: PromptTest): boolean => callsKafka(line) || hasPrompt(line);
 /** Below a consumer, any other line is one that it has printed. */
 export const looksLikeCommand = ({ kind, line }: PastedLine): boolean =>
   kind === "command" ? !COMMENT.test(line) : kind === "input" && OTHER_COMMAND.test(line);
-export const endsInput = (line: string): boolean => ECHOED_KEY.test(line.trim()) || NAMED_KEY.test(line);
 export const withoutInputPrompt = (line: string): string => line.replace(INPUT_PROMPT, "");
-export const withoutShellPrompt = (line: string): string =>
-  line.replace(SHELL_PROMPT.test(line) ? SHELL_PROMPT : SIGN, "");
+
+/** Whether a line is a key such as Ctrl-C, with at most a remark or the next prompt. */
+export function endsInput(line: string): boolean {
+  const [echo, after = ""] = ECHOED_KEY.exec(line.trim()) ?? [];
+  if (echo === undefined) return NAMED_KEY.test(line);
+  // Some prompts are only recognized with the space that follows them.
+  return REMARK.test(after) || withoutShellPrompt(`${after} `).trim() === "";
+}
 
 /** Of Markdown that has a command in a code block, only the blocks. A blank line separates them. */
 function fencedCode(text: string): string {
   const [before = "", ...parts] = text.split(FENCE);
+  const hasPrompt = promptTestFor(text.split("\n"));
+  const hasCommand = (part: string): boolean => part.split("\n").some((line) => isCommand(line, hasPrompt));
   // The copy may have begun inside a block.
-  const all = before.split("\n").some(isCommand) ? [before, ...parts] : parts;
+  const all = hasCommand(before) ? [before, ...parts] : parts;
   const code = all
     .filter((_, index) => index % 2 === 0)
     .join("")
     .replace(/^\n/, "");
-  return parts.length > 0 && code.split("\n").some(isCommand) && !before.includes("<<") ? code : text;
+  return parts.length > 0 && hasCommand(code) && !before.includes("<<") ? code : text;
 }
 
 /** A here-document stays with its command, so that it is one action to undo. */
@@ -85,22 +116,22 @@ function linesOf(text: string): string[] {
 }
 
 /** A terminal echoes a key without a line break, so it can share its line with the last record or the next command. */
-function splitAtKey(line: string): string[] {
+function splitAtKey(line: string, hasPrompt: PromptTest): string[] {
   const [, before = "", key = "", after = ""] = /^(.*?)((?:\^[CDZ])+)([^]*)$/.exec(line) ?? [];
-  const isKey =
-    key !== "" && !isCommand(before) && !COMMENT.test(before) && (after.trim() === "" || SHELL_PROMPT.test(after));
+  const isAtPrompt = after.trim() === "" || hasPrompt(after);
+  const isKey = key !== "" && !isCommand(before, hasPrompt) && !COMMENT.test(before) && isAtPrompt;
   return isKey && !endsInput(line) ? [before, key, after].filter((part) => part !== "") : [line];
 }
 
 /** Whether a command begins at this line. The comments above a command are part of it. */
-function beginsCommand(lines: string[], index: number): boolean {
+function beginsCommand(lines: string[], index: number, hasPrompt: PromptTest): boolean {
   const line = lines[index] ?? "";
   const isRemark = (text: string | undefined): boolean =>
     text !== undefined && (text.trim() === "" || COMMENT.test(text));
-  if (isCommand(line) || (OTHER_COMMAND.test(line) && isRemark(lines[index - 1]))) return true;
+  if (isCommand(line, hasPrompt) || (OTHER_COMMAND.test(line) && isRemark(lines[index - 1]))) return true;
   if (!COMMENT.test(line) && !(HEADING.test(line) && isRemark(lines[index - 1]))) return false;
-  const next = lines.find((below, at) => at > index && (isCommand(below) || !isRemark(below))) ?? "";
-  return isCommand(next) || OTHER_COMMAND.test(next);
+  const next = lines.find((below, at) => at > index && (isCommand(below, hasPrompt) || !isRemark(below))) ?? "";
+  return isCommand(next, hasPrompt) || OTHER_COMMAND.test(next);
 }
 
 /**
@@ -126,36 +157,42 @@ export function readTranscript(text: string, isProducing: boolean): PastedLine[]
   const lines = linesOf(fencedCode(text.replace(/\r\n?/g, "\n")));
   // Enter alone sends an empty record.
   if (text.trim() === "") return [{ line: lines[0] ?? "", kind: "input", hasPrompts: false }];
-  const hasSigns = lines.some((line) => SIGN.test(line) && KAFKA_COMMAND.test(line));
+  // The next command can share its line with a key.
+  const hasShellPrompt = promptTestFor(lines.map((line) => line.replace(/^.*\^[CDZ]/, "")));
+  const sharesInputPrompt = lines.some((line) => INPUT_PROMPT.test(line) && KAFKA_COMMAND.test(line));
   const read: PastedLine[] = [];
   let [hasPrompts, isBelowTool] = [false, false];
   const takeRecords = (): void => {
     let end = read.length;
     for (; end < lines.length; end++) {
-      lines.splice(end, 1, ...splitAtKey(lines[end] ?? ""));
+      lines.splice(end, 1, ...splitAtKey(lines[end] ?? "", hasShellPrompt));
       const line = lines[end] ?? "";
       // Where `>` is the shell's prompt, and the records have none.
       const isAtShell =
-        hasSigns &&
-        SIGN.test(line) &&
+        sharesInputPrompt &&
+        INPUT_PROMPT.test(line) &&
         end > read.length &&
-        !SIGN.test(lines[read.length] ?? "") &&
-        OTHER_COMMAND.test(line.replace(SIGN, ""));
-      if (endsInput(line) || beginsCommand(lines, end) || isAtShell) break;
+        !INPUT_PROMPT.test(lines[read.length] ?? "") &&
+        OTHER_COMMAND.test(withoutInputPrompt(line));
+      if (endsInput(line) || beginsCommand(lines, end, hasShellPrompt) || isAtShell) break;
     }
     for (const record of records(lines.slice(read.length, end))) read.push({ ...record, hasPrompts });
   };
   // Without a prompt or a key, the text is the reader's own data.
-  const hasKey = lines.length > 1 && lines.flatMap(splitAtKey).some(endsInput);
+  const hasKey = lines.length > 1 && lines.flatMap((line) => splitAtKey(line, hasShellPrompt)).some(endsInput);
   if (isProducing && (hasKey || INPUT_PROMPT.test(text))) takeRecords();
   for (let line = lines[read.length]; line !== undefined; line = lines[read.length]) {
-    const hasPrompt = SHELL_PROMPT.test(line) || (hasSigns && SIGN.test(line));
+    const hasPrompt = hasShellPrompt(line) || (sharesInputPrompt && INPUT_PROMPT.test(line));
     // `ls bin` prints the names of tools too, but no arguments.
-    const isTool = KAFKA_COMMAND.test(line) && /\s\p{Dash}|\.properties/u.test(line) && !PRINTED.test(line);
+    const isTool = callsKafka(line) && /\s\p{Dash}|\.properties/u.test(line) && !PRINTED.test(line);
     const looksPrinted = hasPrompts || line.trim() === "" || (isBelowTool && PRINTED.test(line));
     const isOutput = looksPrinted && !hasPrompt && !isTool && !endsInput(line);
     const endsRecords = hasPrompt && read.at(-1)?.kind === "record" && !endsInput(line);
-    const kind = isOutput ? "output" : endsRecords || beginsCommand(lines, read.length) ? "command" : "input";
+    const kind = isOutput
+      ? "output"
+      : endsRecords || beginsCommand(lines, read.length, hasShellPrompt)
+        ? "command"
+        : "input";
     read.push({ line, kind, hasPrompts });
     hasPrompts ||= hasPrompt;
     isBelowTool ||= isTool;

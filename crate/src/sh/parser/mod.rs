@@ -1,10 +1,13 @@
 //! Compiles a command line to a script. A command substitution becomes operations in front of its pipeline.
 
+mod expansions;
 mod redirections;
+mod unsupported;
 mod words;
 
 use std::ops::Range;
 
+use self::words::Role;
 use super::repairs::{Repair, Repairs};
 use super::word::{Part, Word, is_name};
 use super::{Command, Line, Operation, Redirection, Script, Statement, base_name, without_prompt};
@@ -20,14 +23,12 @@ const TEXT_COMMANDS: [&str; 3] = ["echo", "printf", "grep"];
 pub enum SyntaxError {
     /// The command continues on the next line.
     Incomplete,
+    /// The same, but it will be refused when it is complete.
+    IncompleteUnsupported(Message),
     Invalid(Message),
 }
 
 type Parsed<T = ()> = Result<T, SyntaxError>;
-
-fn unsupported<T>(what: &str, advice: Message) -> Parsed<T> {
-    Err(SyntaxError::Invalid(message!("sh-unsupported", what, advice)))
-}
 
 #[derive(Default)]
 struct Source {
@@ -49,6 +50,10 @@ struct Parser {
     /// Within `docker exec NAME bash -c "…"`, the words before `bash`.
     prefix: Vec<Word>,
     repairs: Repairs,
+    /// The first thing in the line that the console lacks. Parsing goes on, to find the end of the refused command.
+    limit: Option<Message>,
+    /// The size of the words that brace expansion has produced.
+    expanded_bytes: usize,
 }
 
 pub fn parse(line: &str) -> Parsed<Line> {
@@ -57,7 +62,13 @@ pub fn parse(line: &str) -> Parsed<Line> {
     if line.strip_suffix(&parser.source.text).is_some_and(|indent| indent.trim().is_empty() && !indent.is_ascii()) {
         parser.repair(Repair::Space, 0..0, "");
     }
-    parser.list("")?;
+
+    match (parser.list(""), parser.limit.take()) {
+        (Err(SyntaxError::Incomplete), Some(limit)) => return Err(SyntaxError::IncompleteUnsupported(limit)),
+        (_, Some(limit)) => return Err(SyntaxError::Invalid(limit)),
+        (parsed, None) => parsed?,
+    }
+
     let repaired = parser.repairs.applied_to(&parser.source.text);
     Ok(Line { script: parser.script, repairs: parser.repairs.kinds, repaired })
 }
@@ -125,9 +136,10 @@ impl Parser {
         }
         let outer = std::mem::replace(&mut self.is_in_parentheses, is_in_parentheses);
         self.depth += 1;
-        let parsed = parse(self)?;
-        (self.depth, self.is_in_parentheses) = (self.depth - 1, outer);
-        Ok(parsed)
+        let parsed = parse(self);
+        self.depth -= 1;
+        self.is_in_parentheses = outer;
+        parsed
     }
 
     /// The same for text that was quoted in the line. No further line can complete it.
@@ -166,7 +178,10 @@ impl Parser {
             if !closer.is_empty() && self.keyword(closer) {
                 return Ok(());
             }
-            self.statement()?;
+            match self.limit {
+                Some(_) => self.skip_statement()?,
+                None => self.statement()?,
+            }
         }
     }
 
@@ -236,9 +251,9 @@ impl Parser {
         }
         while self.redirection(&mut command)? {}
         if !commands.is_empty() || command.redirections.iter().any(Redirection::is_input) {
-            commands.extend(self.only_pipeline_since(start, command.redirections)?);
+            commands.extend(self.only_pipeline_since(start, command.redirections));
         } else if !command.redirections.is_empty() || self.is_at_pipe() {
-            let output = Word { source: String::new(), parts: vec![self.captured(start, true)] };
+            let output = Word { parts: vec![self.captured(start, true)], ..Word::default() };
             command.redirections.push(Redirection::Text(output));
             commands.push(Command { words: vec![Word::text("cat")], ..command });
         }
@@ -246,32 +261,29 @@ impl Parser {
     }
 
     /// Takes back the commands of a group that reads input, with the group's redirections.
-    fn only_pipeline_since(&mut self, start: usize, redirections: Vec<Redirection>) -> Parsed<Vec<Command>> {
+    fn only_pipeline_since(&mut self, start: usize, redirections: Vec<Redirection>) -> Vec<Command> {
         let others = self.script[start..].iter().filter(|operation| !matches!(operation, Operation::Jump(_))).count();
         let (1, Some(Operation::Pipeline(mut commands))) = (others, self.script.pop()) else {
-            return Err(SyntaxError::Invalid(message!("sh-group-input")));
+            self.note_limit(message!("sh-group-input"));
+            return Vec::new();
         };
         for redirection in redirections {
             let command = if redirection.is_input() { commands.first_mut() } else { commands.last_mut() };
             command.into_iter().for_each(|command| command.redirections.push(redirection.clone()));
         }
-        Ok(commands)
+        commands
     }
 
     /// Whether a loop or a group came next.
     fn compound(&mut self) -> Parsed<bool> {
-        if let Some(keyword) = ["if", "while", "until", "case", "function"].iter().find(|word| self.is_at_keyword(word))
-        {
-            return unsupported(keyword, message!("sh-use-for"));
-        }
-        if self.rest().starts_with("for((") || self.rest().starts_with("for ((") {
-            return unsupported("for ((…))", message!("sh-use-for"));
+        if self.unsupported_compound()? {
+            return Ok(true);
         }
         if self.keyword("for") {
             self.nested(self.is_in_parentheses, Parser::for_loop)?;
         } else if self.eat("(") {
             self.nested(true, |parser| parser.list(")"))?;
-        } else if self.rest().starts_with("{ ") && !self.rest()[1..].trim_start().starts_with('"') && self.eat("{") {
+        } else if begins_group(self.rest()) && self.eat("{") {
             self.nested(self.is_in_parentheses, |parser| parser.list("}"))?;
         } else {
             return Ok(false);
@@ -280,14 +292,16 @@ impl Parser {
     }
 
     fn for_loop(&mut self) -> Parsed {
-        let variable = self.word()?.map(|word| word.source).unwrap_or_default();
+        let variable = self.written_word(Role::Text)?.map(|written| written.word.source).unwrap_or_default();
         self.skip_blanks()?;
         if !is_name(&variable) || !self.keyword("in") {
-            return unsupported("for", message!("sh-use-for"));
+            self.refuse("for", message!("sh-use-for"));
+            return self.skip_loop();
         }
+
         let mut values = Vec::new();
-        while let Some(word) = self.word()? {
-            values.push(word);
+        while let Some(word) = self.written_word(Role::Text)? {
+            values.extend(self.expand_braces(word)?);
         }
         self.skip_separators(&['\n', ';'])?;
         if !self.keyword("do") {
@@ -305,18 +319,18 @@ impl Parser {
         let (start, mut command) = (self.source.at, Command::default());
         let mut end = start;
         loop {
+            // `echo` prints what is a comment after any other command.
+            if has_text_command(&command.words) && self.skip_to_slashes() {
+                command.words.push(self.adjacent_word(Role::Text)?.word);
+                continue;
+            }
             if self.redirection(&mut command)? {
                 continue;
             }
-            let name = self.rest().split_once('=').map(|(name, _)| name.to_owned());
-            if let Some(name) = name.filter(|name| command.words.is_empty() && is_name(name)) {
-                self.source.at += name.len() + 1;
-                command.assignments.push((name, self.adjacent_word()?));
-            } else if let Some(word) = self.word()? {
-                let is_text = command.words.iter().any(|earlier| TEXT_COMMANDS.contains(&&*earlier.source))
-                    && !(words::starts_with_option(&word.source) && word.source.chars().count() <= 3);
-                command.words.push(if is_text { word } else { self.with_hyphens(&word) });
-            } else {
+
+            if command.words.is_empty() && self.is_at_assignment()? {
+                command.assignments.push(self.assignment()?);
+            } else if !self.argument(&mut command.words)? {
                 break;
             }
             // What a correction replaces has no redirections.
@@ -335,15 +349,107 @@ impl Parser {
         Ok(command)
     }
 
+    /// An array and `+=` are refused.
+    fn is_at_assignment(&mut self) -> Parsed<bool> {
+        let (name, after) = split_name(self.rest());
+        if !is_name(name) {
+            return Ok(false);
+        }
+        if after.starts_with("=(") || after.starts_with("+=") {
+            let written = format!("{name}{}…", &after[..2]);
+            self.refuse(&written, message!("sh-use-assignment"));
+            self.skip_array()?;
+            return Ok(false);
+        }
+        Ok(after.starts_with('='))
+    }
+
+    fn assignment(&mut self) -> Parsed<(String, Word)> {
+        let name = split_name(self.rest()).0.to_owned();
+        let mut value = self.adjacent_word(Role::Text)?.word;
+        if let Some(Part::Text(text)) = value.parts.first_mut() {
+            text.drain(..=name.len());
+        }
+        Ok((name, value))
+    }
+
+    /// Adds the words that the next one stands for. False at the end of the command.
+    fn argument(&mut self, words: &mut Vec<Word>) -> Parsed<bool> {
+        let is_text = has_text_command(words);
+        let is_export = words.first().is_some_and(|first| first.source == "export");
+        let role = if is_text || is_export { Role::Text } else { Role::Argument };
+        let Some(mut written) = self.written_word(role)? else { return Ok(false) };
+
+        let source = &written.word.source;
+        let (name, after) = split_name(source);
+        let is_short_option = words::starts_with_option(source) && source.chars().count() <= 3;
+        let has_hyphens = !is_text || is_short_option;
+        written.word.is_declaration = is_export && is_name(name) && after.starts_with('=');
+        if has_hyphens {
+            written.word = self.with_hyphens(&written.word);
+        }
+
+        let follows_flag = !is_text && words.last().is_some_and(|last| last.source.starts_with("--"));
+        if follows_flag && written.is_list() {
+            words.push(self.keep_braces(written));
+            return Ok(true);
+        }
+        for word in self.expand_braces(written)? {
+            words.push(if has_hyphens { word.with_hyphens() } else { word });
+        }
+        Ok(true)
+    }
+
     /// Compiles the script of `bash -c SCRIPT`, if that is the command. Only its redirections are left.
     fn inline_script(&mut self, command: &mut Command) -> Parsed<bool> {
-        let [prefix @ .., shell, flag, script] = command.words.as_slice() else { return Ok(false) };
+        let [prefix @ .., shell, flag, word] = command.words.as_slice() else { return Ok(false) };
         let is_shell = ["bash", "sh", "zsh"].contains(&base_name(&shell.source))
             && ["-c", "-lc"].contains(&&*flag.unexpanded().unwrap_or_default());
-        let Some(script) = script.unexpanded().filter(|_| is_shell) else { return Ok(false) };
+        if !is_shell {
+            return Ok(false);
+        }
+
+        let mut script = String::new();
+        for part in &word.parts {
+            let Some(written) = part.written() else { return Ok(false) };
+            if let Part::Variable { name, .. } = part
+                && hides_variable(&script, name)
+            {
+                self.refuse(&format!("bash -c \"… {written} …\""), message!("sh-use-single-quotes"));
+            }
+            script += written;
+        }
+
         let outer = std::mem::replace(&mut self.prefix, prefix.to_vec());
         self.within(script, |parser| parser.list(""))?;
         self.prefix = outer;
         Ok(true)
     }
+}
+
+fn has_text_command(words: &[Word]) -> bool {
+    words.iter().any(|word| TEXT_COMMANDS.contains(&&*word.source))
+}
+
+/// The letters, digits and underscores that a text begins with, and the rest.
+fn split_name(text: &str) -> (&str, &str) {
+    text.split_at(text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(text.len()))
+}
+
+/// Pasted JSON also begins with a brace.
+fn begins_group(text: &str) -> bool {
+    let Some(after) = text.strip_prefix('{') else { return false };
+    let first = after.split_whitespace().next().unwrap_or_default();
+    (after.is_empty() || after.starts_with(char::is_whitespace)) && !first.starts_with('"') && !first.ends_with(':')
+}
+
+/// Bash expands a variable in `bash -c "…"` before it parses the script, and the console when it runs the script.
+/// The results differ if the script up to there has opened single quotes, or has set the variable.
+fn hides_variable(script: &str, name: &str) -> bool {
+    let sets_it = |statement: &str| {
+        let (first, after) = split_name(statement.trim_start().trim_start_matches("export "));
+        first == name && after.starts_with('=') && after.len() > 1
+            || first == "for" && split_name(after.trim_start()).0 == name
+    };
+    script.matches('\'').count() % 2 == 1 || script.split([';', '&', '\n']).any(sets_it)
 }

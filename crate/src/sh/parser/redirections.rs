@@ -1,6 +1,7 @@
 //! Reads redirections and here-documents.
 
-use super::{Parsed, Parser, Source, SyntaxError, unsupported};
+use super::words::{Role, WrittenWord};
+use super::{Parsed, Parser, Source, SyntaxError};
 use crate::message::message;
 use crate::sh::{Command, Redirection, Repair, Stream, Word};
 
@@ -16,12 +17,14 @@ impl Parser {
         } else if self.eat(">&2") || self.eat("1>&2") {
             output(Stream::Stdout, Word::text("/dev/stderr"), true)
         } else if self.eat("<<<") {
-            Redirection::Text(self.operand()?)
+            let mut word = self.operand(Role::Text)?.word;
+            word.push('\n');
+            Redirection::Text(word)
         } else if self.eat("<<") {
             Redirection::Text(self.here_document()?)
-        } else if self.rest().starts_with("<(") {
-            return unsupported("<(…)", message!("sh-use-file"));
-        } else if self.eat("<") {
+        } else if self.unsupported_redirection()? {
+            return Ok(true);
+        } else if self.eat("<") || self.eat("0<") {
             Redirection::Input(self.path()?)
         } else {
             let operators =
@@ -36,19 +39,20 @@ impl Parser {
         Ok(true)
     }
 
-    fn operand(&mut self) -> Parsed<Word> {
-        self.word()?.ok_or_else(|| SyntaxError::Invalid(message!("sh-missing-file-name")))
+    fn operand(&mut self, role: Role) -> Parsed<WrittenWord> {
+        self.written_word(role)?.ok_or_else(|| SyntaxError::Invalid(message!("sh-missing-file-name")))
     }
 
     fn path(&mut self) -> Parsed<Word> {
-        let word = self.operand()?;
+        let written = self.operand(Role::Argument)?;
+        let word = self.keep_braces(written);
         Ok(self.with_hyphens(&word))
     }
 
     /// Reads ahead to the lines after this one.
     fn here_document(&mut self) -> Parsed<Word> {
         let strips_tabs = self.eat("-");
-        let marker = self.operand()?;
+        let marker = self.operand(Role::Text)?.word;
         let end = marker.unexpanded().unwrap_or_default();
         let Source { text, at, documents, .. } = &mut self.source;
         let mut breaks = text[*at..].match_indices('\n').map(|(index, _)| *at + index);

@@ -1,13 +1,54 @@
 //! Reads words. Beside the POSIX forms it accepts what web pages, cmd and PowerShell make of a command.
 
-use super::{Parsed, Parser, SyntaxError, unsupported};
-use crate::message::message;
+use std::sync::LazyLock;
+
+use regex_lite::Regex;
+
+use super::{Parsed, Parser, Source, SyntaxError};
 use crate::pasted::{half_width, is_dash};
-use crate::sh::Repair;
-use crate::sh::word::{Part, Word, is_name};
+use crate::sh::braces::Spelling;
+use crate::sh::word::{Part, WILDCARDS, Word};
+use crate::sh::{Repair, check_length};
 
 /// At the end of a line, these continue it in sh, cmd and PowerShell.
 const CONTINUATIONS: [char; 3] = ['\\', '^', '`'];
+
+/// It begins with a drive, `.\` or `%NAME%\`, or it ends in a file name with an extension.
+static WINDOWS_PATH: LazyLock<Option<Regex>> =
+    LazyLock::new(|| Regex::new(r#"(?:^|=)"?(?:[A-Za-z]:|\.\.?|%\w+%)\\|\\[^\\]+\.[a-z]{2,}$"#).ok());
+
+/// What a word is used for. That decides whether `a\bc` is a Windows path.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Role {
+    /// A program, a file, or an argument that may be one.
+    Argument,
+    /// An argument of `echo`, `printf` or `grep`, a here-string, or the value of a variable.
+    Text,
+}
+
+/// A word before brace expansion.
+pub(super) struct WrittenWord {
+    pub word: Word,
+    spelling: Spelling,
+    role: Role,
+    /// The index of the first operation of its command substitutions.
+    first_operation: usize,
+}
+
+impl WrittenWord {
+    /// Whether all of it is `{a,b}`. As the value of a flag, that is a template.
+    pub fn is_list(&self) -> bool {
+        let inner = self.spelling.syntax.strip_prefix('{').and_then(|rest| rest.strip_suffix('}'));
+        inner.is_some_and(|inner| inner.contains(','))
+    }
+
+    /// Whether it has `{"key":`, with or without backslashes before the quotes.
+    fn has_json(&self) -> bool {
+        let text = &self.spelling.text;
+        let opens_object = |(index, _): (usize, &str)| text[index + 1..].trim_start_matches('\\').starts_with('"');
+        text.contains("\":") && self.spelling.syntax.match_indices('{').any(opens_object)
+    }
+}
 
 fn is_blank(c: char) -> bool {
     c.is_whitespace() && c != '\n'
@@ -115,37 +156,111 @@ impl Parser {
         (is_placeholder && !name.is_empty()).then_some(name.len() + 2)
     }
 
-    pub(super) fn word(&mut self) -> Parsed<Option<Word>> {
+    /// Whether `//` and a remark come next. If so, it skips the spaces before them.
+    pub(super) fn skip_to_slashes(&mut self) -> bool {
+        let rest = self.rest().trim_start_matches(' ');
+        let is_next = rest.strip_prefix("//").is_some_and(is_prose);
+        if is_next {
+            self.source.at = self.source.text.len() - rest.len();
+        }
+        is_next
+    }
+
+    pub(super) fn written_word(&mut self, role: Role) -> Parsed<Option<WrittenWord>> {
         self.skip_blanks()?;
-        Ok(Some(self.adjacent_word()?).filter(|word| !word.source.is_empty()))
+        Ok(Some(self.adjacent_word(role)?).filter(|written| !written.word.source.is_empty()))
     }
 
     /// Empty if no word begins here.
-    pub(super) fn adjacent_word(&mut self) -> Parsed<Word> {
-        let (start, mut word) = (self.source.at, Word::default());
+    pub(super) fn adjacent_word(&mut self, role: Role) -> Parsed<WrittenWord> {
+        let start = self.source.at;
+        let first_operation = self.script.len();
+        let is_path = self.is_at_windows_path(role);
+        let mut word = Word::default();
+        let mut spelling = Spelling::default();
         let mut end = start;
         loop {
-            let is_drive_path =
-                self.source.text[start..self.source.at].get(1..).is_some_and(|path| path.starts_with(':'));
+            let piece = self.source.at;
             if let Some(length) = self.placeholder() {
                 word.parts.push(Part::Text(self.rest()[..length].to_owned()));
                 self.source.at += length;
                 self.repairs.add(Repair::Placeholder);
-            } else if is_drive_path && self.eat("\\") {
+            } else if is_path && is_path_separator(&spelling.text, self.rest()) {
+                self.next();
                 word.push('\\');
             } else if self.continuation()? {
                 continue;
-            } else if self.rest().starts_with(|c: char| self.ends_word(c)) || !self.unquoted(&mut word)? {
+            } else if self.rest().starts_with(|c: char| self.ends_word(c))
+                || !self.tilde(&mut word, &spelling.syntax) && !self.unquoted(&mut word)?
+            {
                 break;
             }
             end = self.source.at;
+            spelling.push(&self.source.text[piece..end]);
         }
+
         let end = if word.parts.is_empty() || end > start { end } else { self.source.at };
         word.source = self.source.text[start..end].to_owned();
-        Ok(word)
+        word.has_wildcard = spelling.syntax.contains(WILDCARDS);
+        Ok(WrittenWord { word, spelling, role, first_operation })
     }
 
-    fn ends_word(&self, c: char) -> bool {
+    fn is_at_windows_path(&self, role: Role) -> bool {
+        let word = self.rest().split(|c| self.ends_word(c)).next().unwrap_or_default();
+        if !word.contains('\\') {
+            return false;
+        }
+
+        // An escape such as `\t` or `\x01` has one letter.
+        let is_name = |text: &str| text.chars().take_while(|c| c.is_alphabetic()).nth(1).is_some();
+        role == Role::Argument && word.split('\\').skip(1).any(is_name)
+            || WINDOWS_PATH.as_ref().is_some_and(|path| path.is_match(word))
+            || self.source.text.contains(".bat")
+    }
+
+    /// The words that it stands for. JSON stays one word.
+    pub(super) fn expand_braces(&mut self, written: WrittenWord) -> Parsed<Vec<Word>> {
+        if self.limit.is_some() || written.has_json() {
+            return Ok(vec![self.keep_braces(written)]);
+        }
+        let texts = match written.spelling.expand_braces() {
+            Ok(Some(texts)) => texts,
+            Ok(None) => return Ok(vec![written.word]),
+            Err(limit) => {
+                self.note_limit(limit);
+                return Ok(vec![written.word]);
+            }
+        };
+
+        // Each new word runs its own copy of a command substitution.
+        self.script.truncate(written.first_operation);
+        let mut words = Vec::new();
+        for text in texts {
+            self.expanded_bytes += text.len() + 1;
+            if let Err(limit) = check_length(self.expanded_bytes) {
+                self.note_limit(limit);
+                break;
+            }
+
+            // The semicolon keeps a last `^` from continuing the line.
+            let outer = std::mem::replace(&mut self.source, Source { text: text + ";", ..Source::default() });
+            let parsed = self.adjacent_word(written.role);
+            self.source = outer;
+            words.push(parsed?.word);
+        }
+        Ok(words)
+    }
+
+    /// The word without brace expansion. If bash would expand it, that is noted as a repair.
+    pub(super) fn keep_braces(&mut self, written: WrittenWord) -> Word {
+        let is_known = self.limit.is_some() || self.repairs.kinds.contains(&Repair::Braces);
+        if !is_known && !matches!(written.spelling.expand_braces(), Ok(None)) {
+            self.repairs.add(Repair::Braces);
+        }
+        written.word
+    }
+
+    pub(super) fn ends_word(&self, c: char) -> bool {
         c.is_whitespace() || "|&;<>".contains(c) || (c == ')' && self.is_in_parentheses)
     }
 
@@ -156,8 +271,6 @@ impl Parser {
         }
         match self.next() {
             None => return Ok(false),
-            // The separator of a Windows path.
-            Some('\\') if self.rest().starts_with(|c: char| c.is_alphanumeric() || c == '_') => word.push('\\'),
             Some('\\') => self.next().into_iter().for_each(|c| word.push(c)),
             Some('\'') => word.parts.push(Part::Text(self.until("'")?)),
             Some(quote @ ('‘' | '’')) => {
@@ -178,7 +291,7 @@ impl Parser {
         Ok(true)
     }
 
-    fn until(&mut self, closers: &str) -> Parsed<String> {
+    pub(super) fn until(&mut self, closers: &str) -> Parsed<String> {
         let text = self.rest()[..self.rest().find(|c| closers.contains(c)).ok_or(SyntaxError::Incomplete)?].to_owned();
         self.source.at += text.len();
         self.next().into_iter().for_each(|closer| self.straighten(closer));
@@ -186,7 +299,7 @@ impl Parser {
     }
 
     /// Without `closers`, it reads all of the text.
-    fn double_quoted(&mut self, word: &mut Word, closers: &str) -> Parsed {
+    pub(super) fn double_quoted(&mut self, word: &mut Word, closers: &str) -> Parsed {
         word.parts.push(Part::Text(String::new()));
         loop {
             if self.expansion(word, true)? || self.eat("\\\n") {
@@ -213,32 +326,6 @@ impl Parser {
         self.double_quoted(&mut word, "")?;
         Ok(word)
     }
-
-    /// Whether a variable or a command substitution came next.
-    fn expansion(&mut self, word: &mut Word, is_quoted: bool) -> Parsed<bool> {
-        if self.rest().starts_with("$((") {
-            return unsupported("$((…))", message!("sh-use-seq"));
-        }
-        let has_backticks = self.rest().strip_prefix('`').is_some_and(|after| after.contains('`'));
-        let part = if self.eat("$(") {
-            let capture = self.reserve();
-            self.nested(true, |parser| parser.list(")"))?;
-            self.captured(capture, is_quoted)
-        } else if has_backticks && self.eat("`") {
-            let (capture, text) = (self.reserve(), self.until("`")?);
-            self.within(text, |parser| parser.list(""))?;
-            self.captured(capture, is_quoted)
-        } else if let Some((name, default, length)) = variable(self.rest()) {
-            let unset = default.unwrap_or(&self.rest()[..length]).to_owned();
-            let part = Part::Variable { name: name.to_owned(), unset, has_default: default.is_some(), is_quoted };
-            self.source.at += length;
-            part
-        } else {
-            return Ok(false);
-        };
-        word.parts.push(part);
-        Ok(true)
-    }
 }
 
 /// What follows `//` if that begins a comment.
@@ -246,22 +333,9 @@ fn is_prose(text: &str) -> bool {
     text.starts_with(|c: char| c == ' ' || !c.is_ascii())
 }
 
-/// The name, default and length of `$NAME`, `${NAME}`, `${NAME:-default}`, `$?` or cmd's `%NAME%`.
-fn variable(text: &str) -> Option<(&str, Option<&str>, usize)> {
-    if let Some(rest) = text.strip_prefix("${") {
-        let (inner, _) = rest.split_once('}')?;
-        let (name, default) = inner.split_once(":-").map_or((inner, None), |(name, default)| (name, Some(default)));
-        return is_name(name).then_some((name, default, inner.len() + 3));
-    }
-    if text.starts_with("$?") {
-        return Some(("?", None, 2));
-    }
-    let rest = text.strip_prefix(['$', '%'])?;
-    let name = &rest[..rest.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(rest.len())];
-    if text.starts_with('$') {
-        return is_name(name).then_some((name, None, name.len() + 1));
-    }
-    // A format such as `%k%s` is text.
-    let is_variable = name.len() > 2 && is_name(name) && rest[name.len()..].starts_with('%');
-    is_variable.then_some((name, None, name.len() + 2))
+/// Whether the `rest` of a Windows path begins with a backslash that escapes nothing.
+fn is_path_separator(before: &str, rest: &str) -> bool {
+    let Some(after) = rest.strip_prefix('\\') else { return false };
+    let has_drive = matches!(before.as_bytes(), [letter, b':', ..] if letter.is_ascii_alphabetic());
+    after.starts_with(|c: char| c.is_alphanumeric() || c == '_') || has_drive && !after.starts_with('"')
 }

@@ -23,6 +23,9 @@ pub use input::Files;
 pub use options::flags;
 pub use output::{Sink, Stream};
 
+/// Those that `dump_file` reads.
+const EXTENSIONS: [&str; 6] = ["log", "checkpoint", "index", "timeindex", "txnindex", "snapshot"];
+
 /// Why a file was not dumped to its end.
 #[derive(Debug)]
 enum Failure {
@@ -68,6 +71,11 @@ pub(crate) fn try_run(arguments: &[String], files: &mut dyn Files, sink: &mut Si
         dump_all(&Options::of(&given)?, files, &mut out)
     };
     Ok(i32::from(out.has_failed))
+}
+
+/// Whether the tool reads a file of this name. It ignores any other.
+pub(crate) fn is_dumped(path: &str) -> bool {
+    path.rsplit_once('.').is_some_and(|(_, extension)| EXTENSIONS.contains(&extension))
 }
 
 fn dump_all(options: &Options, files: &mut dyn Files, out: &mut Output<'_, '_>) -> Result<(), Failure> {

@@ -139,9 +139,9 @@ pub fn missing(option: &str) -> Stop {
     Stop::error(format!("Error: {option} missing"))
 }
 
-/// As `echo -e`, and also `\xNN`.
+/// Replaces `\n`, `\r`, `\t`, `\\` and `\xNN`.
 pub fn unescape(text: &str) -> Vec<u8> {
-    sh::unescape(text, true)
+    sh::Escapes::Kcat.bytes(text).unwrap_or_default()
 }
 
 pub fn flags() -> Vec<String> {

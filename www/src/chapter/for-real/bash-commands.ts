@@ -2,13 +2,8 @@
 
 import { hereDocument } from "../../basics/shell-words.js";
 import { KAFKA_COMMAND } from "../../run/kafka-command.js";
-import {
-  endsInput,
-  looksLikeCommand,
-  readTranscript,
-  withoutInputPrompt,
-  withoutShellPrompt,
-} from "../../run/transcript.js";
+import { withoutShellPrompt } from "../../run/prompt.js";
+import { endsInput, looksLikeCommand, readTranscript, withoutInputPrompt } from "../../run/transcript.js";
 import { ADDRESS } from "../plan/cluster-file.js";
 
 /** At the start of a command, with any wrapper and directory. */

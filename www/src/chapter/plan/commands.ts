@@ -4,22 +4,19 @@ import { hereDocument, shellQuoted } from "../../basics/shell-words.js";
 import type { DryLine, DryRun, ListedCall, Message } from "../../engine/index.js";
 import { inBoth } from "../../messages/error-message.js";
 import { planMessages } from "../../messages/plan.js";
-import { KAFKA_COMMAND } from "../../run/kafka-command.js";
+import { withoutShellPrompt } from "../../run/prompt.js";
 import {
+  callsKafka,
   endsInput,
   looksLikeCommand,
   readTranscript,
   rootTranscript,
   withoutInputPrompt,
-  withoutShellPrompt,
   type PastedLine,
 } from "../../run/transcript.js";
 import { ASSIGNMENT, type Block, type Fence } from "../blocks.js";
 import { ADDRESS } from "./cluster-file.js";
 import { givenJson, givenProperties, takesJson } from "./given-files.js";
-
-const OPENS = /(^|;)\s*(if|while|until|case|for)\b|\{\s*$/gm;
-const CLOSES = /(^|;)\s*(fi|done|esac)\b|^\s*\}/gm;
 
 export interface Call extends ListedCall {
   /** For a producer: the block has lines for it. */
@@ -57,7 +54,6 @@ export interface Surroundings {
 }
 
 const textOf = (lines: PastedLine[]): string => lines.map(({ line }) => line).join("\n");
-const count = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
 const isKafkas = ({ program }: ListedCall): boolean => /^(kafka-|kcat$|docker$)/.test(program);
 
 export class CommandReader {
@@ -87,17 +83,14 @@ export class CommandReader {
         continue;
       }
       const entered = this.#enterCompleted(rest, block, commands);
-      const isForKafka = KAFKA_COMMAND.test(textOf(entered.lines));
+      const isForKafka = callsKafka(textOf(entered.lines));
       const why = block.isOptional ? this.#limitOf(entered, isForKafka, commands) : undefined;
-      const taken = rest.splice(
-        0,
-        why && entered.isInvalid && entered.limit ? constructLength(rest) : entered.lines.length,
-      );
+      rest.splice(0, entered.lines.length);
       if (why) {
         const isPrinted =
           commands.calls.at(-1)?.program.endsWith("-consumer") && !looksLikeCommand(first) && !isForKafka;
         if (!isPrinted) commands.leftOut.push({ command: first.line.trim().split("\n", 1).join(), why });
-        if (KAFKA_COMMAND.test(textOf(taken))) limits.push(why);
+        if (isForKafka) limits.push(why);
         continue;
       }
       const hasRecords = rest.find(({ kind }) => kind !== "output")?.kind === "record";
@@ -168,10 +161,10 @@ export class CommandReader {
   }
 
   #limitOfCall(
-    { placeholders: [placeholder], options, lacksFile, limit }: ListedCall,
+    { placeholders: [placeholder], options, input, lacksFile, limit }: ListedCall,
     line: DryLine,
   ): Message | undefined {
-    const unset = this.#unsetIn(options.join(), line);
+    const unset = this.#unsetIn([...options, input].join(), line);
     if (placeholder) return inBoth((language) => planMessages[language].template(placeholder));
     if (unset) return inBoth((language) => planMessages[language].unset(unset));
     return lacksFile && this.#around.hasLab ? undefined : limit;
@@ -183,14 +176,10 @@ export class CommandReader {
     if (limits.includes(undefined)) return undefined;
     const unset = isForKafka && limits.length === 0 && !entered.limit && this.#unsetIn(textOf(entered.lines), entered);
     if (unset) return inBoth((language) => planMessages[language].unset(unset));
-    if (entered.isInvalid && !entered.limit && !isForKafka && calls.length + leftOut.length > 0)
+    // The rest of a loop with a syntax error would run without its head.
+    const isLoop = /^\s*for \w+ in /.test(withoutShellPrompt(textOf(entered.lines)));
+    if (entered.isInvalid && !entered.limit && !isForKafka && !isLoop && calls.length + leftOut.length > 0)
       return inBoth((language) => planMessages[language].notCommand);
     return limits[0] ?? (this.#around.hasLab && !entered.isInvalid ? undefined : entered.limit);
   }
-}
-
-/** The number of lines up to the end of an `if` or a loop, whose body must not run without it. */
-function constructLength(lines: PastedLine[]): number {
-  let depth = 0;
-  return lines.findIndex(({ line }) => (depth += count(line, OPENS) - count(line, CLOSES)) <= 0) + 1 || lines.length;
 }

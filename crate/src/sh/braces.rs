@@ -1,0 +1,192 @@
+//! Brace expansion: `a{b,c}` and `{1..10}`. As in bash, it works on a word as it is written, before any other expansion.
+
+use super::{check_length, unsupported};
+use crate::message::{Message, message};
+
+/// Of one word. It bounds the search for a closing brace, and the depth of nested lists.
+const BRACES_MAX: usize = 100;
+
+/// Stands for each byte in `Spelling::syntax` that cannot be syntax.
+const HIDDEN: char = '\'';
+
+/// A word as it is written, without line continuations.
+#[derive(Debug, Default)]
+pub(super) struct Spelling {
+    pub text: String,
+    /// As long as `text`. It has only the ASCII characters that are outside of quotes, escapes and expansions.
+    pub syntax: String,
+}
+
+impl Spelling {
+    /// `piece` is one character, or a whole escape, quoted string or expansion.
+    pub fn push(&mut self, piece: &str) {
+        self.text += piece;
+        if piece.len() == 1 {
+            self.syntax += piece;
+        } else {
+            self.syntax.extend(piece.bytes().map(|_| HIDDEN));
+        }
+    }
+
+    /// The words that it stands for, as they would be written. `None` if it has nothing to expand.
+    pub fn expand_braces(&self) -> Result<Option<Vec<String>>, Message> {
+        if !self.syntax.contains('{') || !self.syntax.contains(',') && !self.syntax.contains("..") {
+            return Ok(None);
+        }
+        if self.syntax.matches('{').count() > BRACES_MAX {
+            return Err(self.refusal());
+        }
+
+        let words = self.words(0, self.text.len())?;
+        if matches!(words.as_slice(), [word] if *word == self.text) {
+            return Ok(None);
+        }
+
+        // Bash does not read these in the new words as it would in written ones.
+        if self.syntax.contains('$') || self.syntax.contains('~') && self.syntax.contains('=') {
+            return Err(self.refusal());
+        }
+        Ok(Some(words))
+    }
+
+    fn refusal(&self) -> Message {
+        unsupported(&self.text, message!("sh-use-words"))
+    }
+
+    fn words(&self, mut start: usize, end: usize) -> Result<Vec<String>, Message> {
+        let mut words = vec![String::new()];
+        while let Some((open, separators)) = self.next_group(start, end) {
+            let close = separators.last().copied().unwrap_or(open);
+            words = product(&words, &self.text[start..open], &self.alternatives(open, &separators)?)?;
+            start = close + 1;
+        }
+        product(&words, &self.text[start..end], &[String::new()])
+    }
+
+    /// The position of the first `{` that begins a list or a range, and those of its commas and its `}`.
+    fn next_group(&self, start: usize, end: usize) -> Option<(usize, Vec<usize>)> {
+        let syntax = &self.syntax.as_bytes()[..end];
+        for open in start..end {
+            // `{}` is the file name of `find -exec`.
+            let is_empty_pair =
+                syntax[open..].starts_with(b"{}") && (open == start || self.text.as_bytes()[open - 1] == b' ');
+            if syntax[open] != b'{' || is_empty_pair {
+                continue;
+            }
+
+            let mut separators = Vec::new();
+            let mut has_dots = false;
+            let mut depth = 0;
+            for index in open + 1..end {
+                match &syntax[index..] {
+                    [b'{', ..] => depth += 1,
+                    [b'}', ..] if depth > 0 => depth -= 1,
+                    _ if depth > 0 => {}
+                    [b',', ..] => separators.push(index),
+                    [b'.', b'.', next, ..] if *next != b'}' => has_dots = true,
+                    [b'}', ..] if has_dots || !separators.is_empty() => {
+                        separators.push(index);
+                        return Some((open, separators));
+                    }
+                    _ => {}
+                }
+            }
+        }
+        None
+    }
+
+    fn alternatives(&self, open: usize, separators: &[usize]) -> Result<Vec<String>, Message> {
+        if let [close] = *separators {
+            let inner = &self.text[open + 1..close];
+            return match Sequence::parse(inner) {
+                Some(sequence) if sequence.has_both_cases() => Err(self.refusal()),
+                Some(sequence) => sequence.words(),
+                // Bash takes a nested or quoted comma for that of a list here.
+                None if inner.contains(',') => Err(self.refusal()),
+                None => Ok(vec![self.text[open..=close].to_owned()]),
+            };
+        }
+
+        let mut words = Vec::new();
+        let mut bytes = 0;
+        let mut start = open + 1;
+        for &end in separators {
+            for word in self.words(start, end)? {
+                push_word(&mut words, &mut bytes, word)?;
+            }
+            start = end + 1;
+        }
+        Ok(words)
+    }
+}
+
+/// `bytes` is the size of `words`, with a separator after each.
+fn push_word(words: &mut Vec<String>, bytes: &mut usize, word: String) -> Result<(), Message> {
+    *bytes += word.len() + 1;
+    words.push(word);
+    check_length(*bytes)
+}
+
+fn product(starts: &[String], middle: &str, ends: &[String]) -> Result<Vec<String>, Message> {
+    let mut words = Vec::new();
+    let mut bytes = 0;
+    for start in starts {
+        for end in ends {
+            push_word(&mut words, &mut bytes, format!("{start}{middle}{end}"))?;
+        }
+    }
+    Ok(words)
+}
+
+/// `FIRST..LAST` or `FIRST..LAST..STEP`, of numbers or of letters.
+struct Sequence {
+    first: i64,
+    last: i64,
+    step: i64,
+    /// To which numbers are padded with zeros. `None` for letters.
+    width: Option<usize>,
+}
+
+impl Sequence {
+    fn parse(text: &str) -> Option<Sequence> {
+        let (first, rest) = text.split_once("..")?;
+        let (last, step) = rest.split_once("..").unwrap_or((rest, "1"));
+        let step = step.parse::<i64>().ok()?.saturating_abs().max(1);
+
+        if let (&[first], &[last]) = (first.as_bytes(), last.as_bytes())
+            && first.is_ascii_alphabetic()
+            && last.is_ascii_alphabetic()
+        {
+            return Some(Sequence { first: first.into(), last: last.into(), step, width: None });
+        }
+
+        let is_padded = |number: &str| matches!(number.trim_start_matches('-').as_bytes(), [b'0', _, ..]);
+        let width = if is_padded(first) || is_padded(last) { first.len().max(last.len()) } else { 0 };
+        // `format!` panics above this width.
+        let width = u16::try_from(width).ok()?.into();
+        Some(Sequence { first: first.parse().ok()?, last: last.parse().ok()?, step, width: Some(width) })
+    }
+
+    /// Between the capital letters and the small ones lie a backslash and a backtick, which are syntax.
+    fn has_both_cases(&self) -> bool {
+        self.width.is_none() && (self.first < 'a' as i64) != (self.last < 'a' as i64)
+    }
+
+    fn words(&self) -> Result<Vec<String>, Message> {
+        let range = self.first.min(self.last)..=self.first.max(self.last);
+        let step = if self.first <= self.last { self.step } else { -self.step };
+
+        let mut words = Vec::new();
+        let mut bytes = 0;
+        let mut next = Some(self.first);
+        while let Some(value) = next.filter(|value| range.contains(value)) {
+            let word = match self.width {
+                Some(width) => format!("{value:0width$}"),
+                None => char::from(value as u8).to_string(),
+            };
+            push_word(&mut words, &mut bytes, word)?;
+            next = value.checked_add(step);
+        }
+        Ok(words)
+    }
+}

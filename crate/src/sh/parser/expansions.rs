@@ -1,0 +1,180 @@
+//! Reads the parts of a word that begin with `$`, a backtick, `%` or `~`.
+
+use super::{Parsed, Parser, SyntaxError, split_name};
+use crate::message::message;
+use crate::sh::Escapes;
+use crate::sh::word::{Part, Word, is_name};
+
+/// After `$`, these name a script's arguments, or the state of a real shell.
+const SPECIAL_PARAMETERS: &str = "0123456789@*#$!-[";
+
+impl Parser {
+    /// Whether one came next.
+    pub(super) fn expansion(&mut self, word: &mut Word, is_quoted: bool) -> Parsed<bool> {
+        let start = self.source.at;
+        let part = if self.rest().starts_with("$((") {
+            self.refuse("$((…))", message!("sh-use-seq"));
+            self.skip_parentheses()?;
+            Part::Text(String::new())
+        } else if self.eat("$(") {
+            let capture = self.reserve();
+            self.nested(true, |parser| parser.list(")"))?;
+            self.captured(capture, is_quoted)
+        } else if self.eat("`") {
+            self.backticks(is_quoted)?
+        } else if !is_quoted && self.eat("$'") {
+            self.ansi_quoted()?
+        } else if !is_quoted && self.eat("$\"") {
+            // Without a message catalog, bash translates nothing.
+            self.double_quoted(word, "\"")?;
+            return Ok(true);
+        } else if let Some((name, length)) = variable(self.rest()) {
+            let name = name.to_owned();
+            self.source.at += length;
+            Part::Variable { name, written: self.read_since(start), default: None, is_quoted }
+        } else if self.eat("${") {
+            self.braced_parameter(start, is_quoted)?
+        } else if self.eat("$") {
+            if let Some(c) = self.rest().chars().next().filter(|c| SPECIAL_PARAMETERS.contains(*c)) {
+                self.refuse(&format!("${c}"), message!("sh-use-variable"));
+            }
+            Part::Text("$".to_owned())
+        } else {
+            return Ok(false);
+        };
+
+        // Bash joins continued lines before it looks for the end of a name.
+        let joins_name = self.rest().strip_prefix("\\\n").is_some_and(|next| !split_name(next).0.is_empty());
+        let written = &self.source.text[start..self.source.at];
+        if joins_name && written.strip_prefix('$').is_some_and(|name| name.is_empty() || is_name(name)) {
+            self.refuse(&format!("{written}\\"), message!("sh-use-variable"));
+        }
+
+        word.parts.push(part);
+        Ok(true)
+    }
+
+    fn read_since(&self, start: usize) -> String {
+        self.source.text[start..self.source.at].to_owned()
+    }
+
+    /// The text up to a closing character that has no backslash before it.
+    fn until_unescaped(&mut self, closer: char) -> Parsed<String> {
+        let mut text = String::new();
+        loop {
+            match self.next().ok_or(SyntaxError::Incomplete)? {
+                c if c == closer => return Ok(text),
+                '\\' => {
+                    text.push('\\');
+                    text.extend(self.next());
+                }
+                c => text.push(c),
+            }
+        }
+    }
+
+    fn backticks(&mut self, is_quoted: bool) -> Parsed<Part> {
+        // A single backtick is more often pasted Markdown than the start of several lines of commands.
+        let text = self.until_unescaped('`').map_err(|_| SyntaxError::Invalid(message!("sh-not-closed")))?;
+
+        // Bash removes these backslashes before it parses the commands.
+        let has_escape = [r"\\", r"\$", r"\`"].iter().any(|escape| text.contains(escape));
+        if has_escape || is_quoted && text.contains("\\\"") {
+            self.refuse(&text, message!("sh-use-substitution"));
+        }
+
+        let capture = self.reserve();
+        self.within(text, |parser| parser.list(""))?;
+        Ok(self.captured(capture, is_quoted))
+    }
+
+    /// After `$'`.
+    fn ansi_quoted(&mut self) -> Parsed<Part> {
+        let written = self.until_unescaped('\'')?;
+        let text = Escapes::AnsiQuotes.text(&written).unwrap_or_else(|limit| {
+            self.note_limit(limit);
+            written
+        });
+        Ok(Part::Text(text))
+    }
+
+    /// After `${`, if more than a name follows. Only `${NAME:-default}` is supported.
+    fn braced_parameter(&mut self, start: usize, is_quoted: bool) -> Parsed<Part> {
+        let name = split_name(self.rest()).0.to_owned();
+        self.source.at += name.len();
+        let has_default = is_name(&name) && self.eat(":-");
+        let default = self.nested(false, |parser| parser.default_value(is_quoted))?;
+
+        // In a default, these have rules of their own.
+        let written = self.read_since(start);
+        let is_plain = !written.replace("${", "").contains(['\\', '\'', '`', '~', '{'])
+            && !written.contains("$(")
+            && !written.contains("$\"");
+        if !has_default || !is_plain {
+            self.refuse(&written, message!("sh-use-variable"));
+        }
+        Ok(Part::Variable { name, written, default: Some(default), is_quoted })
+    }
+
+    /// Reads up to the closing brace.
+    fn default_value(&mut self, is_quoted: bool) -> Parsed<Word> {
+        let mut word = Word::default();
+        while !self.eat("}") {
+            if self.expansion(&mut word, is_quoted)? {
+                continue;
+            }
+            match self.next().ok_or(SyntaxError::Incomplete)? {
+                '"' => self.double_quoted(&mut word, "\"")?,
+                '\\' => drop(self.next()),
+                c if is_quoted => word.push(c),
+                c => word.parts.push(Part::Unquoted(c.into())),
+            }
+        }
+        Ok(word)
+    }
+
+    /// Whether `~` for the home directory came next. `before` is the syntax of the word up to here.
+    pub(super) fn tilde(&mut self, word: &mut Word, before: &str) -> bool {
+        let Some(after) = self.rest().strip_prefix('~') else { return false };
+        let (name, assigned) = split_name(before);
+        let begins_value = is_name(name) && (assigned == "=" || assigned.starts_with('=') && assigned.ends_with(':'));
+        if !before.is_empty() && !begins_value {
+            return false;
+        }
+
+        match after.chars().next() {
+            Some(c) if c.is_ascii_alphanumeric() || "_+-".contains(c) => {
+                self.refuse("~NAME", message!("sh-use-path"));
+                false
+            }
+            Some(c) if !"/:".contains(c) && !self.ends_word(c) => false,
+            _ => {
+                self.next();
+                let name = "HOME".to_owned();
+                word.parts.push(Part::Variable { name, written: "~".to_owned(), default: None, is_quoted: true });
+                true
+            }
+        }
+    }
+}
+
+/// The name and length of `$NAME`, `${NAME}`, `$?` or cmd's `%NAME%`.
+fn variable(text: &str) -> Option<(&str, usize)> {
+    if let Some(rest) = text.strip_prefix("${") {
+        let (name, after) = rest.split_at(rest.find(|c: char| !c.is_alphanumeric() && !"_.- ".contains(c))?);
+        // A template such as `${topic-name}` or `${主题}` is read as a variable that is never set.
+        let is_template = name.starts_with(|c: char| c.is_alphabetic() && !c.is_ascii_uppercase());
+        return (after.starts_with('}') && (is_name(name) || is_template)).then_some((name, name.len() + 3));
+    }
+    if text.starts_with("$?") {
+        return Some(("?", 2));
+    }
+
+    let (name, after) = split_name(text.strip_prefix(['$', '%'])?);
+    if text.starts_with('$') {
+        return is_name(name).then_some((name, name.len() + 1));
+    }
+    // A format such as `%k%s` is text.
+    let is_variable = name.len() > 2 && is_name(name) && after.starts_with('%');
+    is_variable.then_some((name, name.len() + 2))
+}

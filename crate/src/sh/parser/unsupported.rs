@@ -1,0 +1,142 @@
+//! Recognizes the syntax that bash has and the console lacks, and finds its end.
+//!
+//! Lines arrive one at a time. If `while` were refused at once, the lines of its body would then run by themselves.
+
+use std::sync::LazyLock;
+
+use regex_lite::Regex;
+
+use super::{Parsed, Parser, SyntaxError, split_name};
+use crate::message::{Message, message};
+use crate::sh::unsupported;
+
+/// What stands before the body of a function, or of PowerShell's loop.
+static BODY_HEADER: LazyLock<Option<Regex>> =
+    LazyLock::new(|| Regex::new(r"^(function +[\w.:-]+(?: *\(\))?|[\w.:-]+ *\(\)|foreach *\(.*\))\s*(?:[{(]|$)").ok());
+
+/// These decide which other commands run, so those must not run without them.
+const CONTROL_COMMANDS: [&str; 5] = ["[", "[[", "!", "break", "continue"];
+
+impl Parser {
+    /// The line will be refused when it is complete.
+    pub(super) fn note_limit(&mut self, limit: Message) {
+        if self.limit.is_none() {
+            self.limit = Some(limit);
+        }
+    }
+
+    pub(super) fn refuse(&mut self, syntax: &str, advice: Message) {
+        self.note_limit(unsupported(syntax, advice));
+    }
+
+    /// Whether a compound command that the console lacks came next.
+    pub(super) fn unsupported_compound(&mut self) -> Parsed<bool> {
+        let advice = || message!("sh-use-for");
+        if let Some(command) = CONTROL_COMMANDS.into_iter().find(|command| self.is_at_keyword(command)) {
+            self.refuse(command, advice());
+            return Ok(false);
+        }
+        if self.rest().starts_with("test -") {
+            self.refuse("test", advice());
+            return Ok(false);
+        }
+
+        if self.rest().starts_with("((") {
+            self.refuse("((…))", message!("sh-use-seq"));
+            self.skip_parentheses()?;
+            return Ok(true);
+        }
+
+        if self.rest().starts_with("for((") || self.rest().starts_with("for ((") {
+            self.refuse("for ((…))", advice());
+            self.skip_parentheses()?;
+            self.nested(false, Parser::skip_loop)?;
+            return Ok(true);
+        }
+
+        let header = BODY_HEADER.as_ref().and_then(|header| header.captures(self.rest())?.get(1));
+        if let Some(header) = header.map(|header| header.as_str().to_owned()) {
+            self.refuse(&format!("{header} {{…}}"), advice());
+            self.source.at += header.len();
+            self.skip_separators(&['\n'])?;
+            return if self.nested(false, Parser::compound)? { Ok(true) } else { self.unexpected() };
+        }
+
+        // `do` is met alone after a head that is read as a command, such as `select` or `time for`.
+        let keywords = ["if", "case", "while", "until", "do"];
+        let Some(keyword) = keywords.into_iter().find(|keyword| self.keyword(keyword)) else { return Ok(false) };
+        self.refuse(keyword, advice());
+        self.nested(false, |parser| match keyword {
+            "if" => parser.list("fi"),
+            "case" => parser.list("esac"),
+            "do" => parser.list("done"),
+            _ => parser.skip_loop(),
+        })?;
+        Ok(true)
+    }
+
+    /// Skips the rest of a loop's head, and its body.
+    pub(super) fn skip_loop(&mut self) -> Parsed {
+        self.list("do")?;
+        self.list("done")
+    }
+
+    /// Reads on in a line that will be refused. Only the keywords that begin and end compound commands still matter.
+    pub(super) fn skip_statement(&mut self) -> Parsed {
+        if ["then", "elif", "else", "!"].iter().any(|keyword| self.keyword(keyword)) {
+            return Ok(());
+        }
+
+        // A pattern of `case`.
+        let first = self.rest().split(char::is_whitespace).next().unwrap_or_default();
+        if first.ends_with(')') && !first.contains('(') && !self.is_in_parentheses {
+            self.source.at += first.len();
+            return Ok(());
+        }
+
+        let start = self.source.at;
+        match self.statement() {
+            Err(SyntaxError::Invalid(_)) if self.source.at == start => drop(self.next()),
+            Err(SyntaxError::Invalid(_)) => {}
+            parsed => parsed?,
+        }
+        Ok(())
+    }
+
+    /// Skips to the parenthesis that closes the next one.
+    pub(super) fn skip_parentheses(&mut self) -> Parsed {
+        let mut depth = 0;
+        loop {
+            match self.next().ok_or(SyntaxError::Incomplete)? {
+                '(' => depth += 1,
+                ')' if depth == 1 => return Ok(()),
+                ')' => depth -= 1,
+                _ => {}
+            }
+        }
+    }
+
+    /// Skips `NAME=(…)` or `NAME+=(…)`, if that comes next.
+    pub(super) fn skip_array(&mut self) -> Parsed {
+        let (_, after) = split_name(self.rest());
+        if after.trim_start_matches('+').starts_with("=(") { self.skip_parentheses() } else { Ok(()) }
+    }
+
+    /// Whether a process substitution came next, or a redirection of another file descriptor.
+    pub(super) fn unsupported_redirection(&mut self) -> Parsed<bool> {
+        if self.rest().starts_with("<(") || self.rest().starts_with(">(") {
+            self.refuse(&format!("{}…)", &self.rest()[..2]), message!("sh-use-file"));
+            self.skip_parentheses()?;
+            return Ok(true);
+        }
+
+        let digits = self.rest().bytes().take_while(u8::is_ascii_digit).count();
+        if digits == 0 || !self.rest()[digits..].starts_with('>') || matches!(&self.rest()[..digits], "1" | "2") {
+            return Ok(false);
+        }
+        let operator = self.rest()[..=digits].to_owned();
+        self.refuse(&operator, message!("sh-use-space"));
+        self.source.at += digits;
+        Ok(true)
+    }
+}
