@@ -8,7 +8,7 @@ import { expect, test } from "./fixtures.ts";
 import { jsonFields } from "./json-fields.ts";
 import { bin, project, run, steplog, tsc } from "./project.ts";
 
-const RELEASES = ["0.2.0", "0.2.0-be55118", "0.3.0", "0.4.0"];
+const RELEASES = ["0.2.0", "0.2.0-be55118", "0.3.0", "0.4.0", "0.5.0"];
 
 interface Released {
   /** By command. */
@@ -32,13 +32,15 @@ for (const release of RELEASES) {
   const fixtures = join(root, `tests/fixtures/release-${release}/javascript`);
   const released = JSON.parse(readFileSync(join(fixtures, "command-lines.json"), "utf8")) as Released;
 
-  test(`a program for release ${release} compiles and runs`, async () => {
-    const directory = copyOf(fixtures);
-    expect(await tsc(directory)).toBe("");
-    // Only a release with new paths has that file.
-    const paths = existsSync(join(fixtures, "paths.mjs")) ? ["paths.mjs"] : [];
-    for (const program of ["out/api.js", ...paths]) expect(await run(directory, "node", program)).toBe("done\n");
-  });
+  // Only a release that added to the JavaScript interface has a program.
+  if (existsSync(join(fixtures, "api.ts")))
+    test(`a program for release ${release} compiles and runs`, async () => {
+      const directory = copyOf(fixtures);
+      expect(await tsc(directory)).toBe("");
+      // Only a release with new paths has that file.
+      const paths = existsSync(join(fixtures, "paths.mjs")) ? ["paths.mjs"] : [];
+      for (const program of ["out/api.js", ...paths]) expect(await run(directory, "node", program)).toBe("done\n");
+    });
 
   test(`the command lines of release ${release} keep their flags, exit codes, JSON fields and files`, async () => {
     test.slow();

@@ -32,6 +32,11 @@ mod api_v5 {
     include!("../../fixtures/release-0.4.0/api.rs");
 }
 
+#[allow(unused, clippy::all)]
+mod api_v6 {
+    include!("../../fixtures/release-0.5.0/api.rs");
+}
+
 #[allow(clippy::all)]
 mod testing {
     include!("../../fixtures/release-0.2.0/testing.rs");

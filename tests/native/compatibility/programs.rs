@@ -28,8 +28,8 @@ struct CommandLine {
 }
 
 /// Each release, with the number of its experiments.
-const RELEASES: [(&str, usize); 5] =
-    [("0.1.0", 58), ("0.2.0", 134), ("0.2.0-be55118", 157), ("0.3.0", 167), ("0.4.0", 167)];
+const RELEASES: [(&str, usize); 6] =
+    [("0.1.0", 58), ("0.2.0", 134), ("0.2.0-be55118", 157), ("0.3.0", 167), ("0.4.0", 167), ("0.5.0", 168)];
 
 fn released() -> impl Iterator<Item = Released> {
     let files = RELEASES.into_iter().map(|(release, _)| std::fs::read(fixture(release, "command-lines.json")).unwrap());
