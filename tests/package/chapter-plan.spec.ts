@@ -69,6 +69,20 @@ test("the cluster has what the text assumes", () =>
     [CREATE.replace("kafka", `${ACLS}\nkafka`), /^Created topic t.$/],
   ]));
 
+test("only a listing's strings become names", () => {
+  const list = sh(tool("topics", "--list --exclude-internal"));
+  const subscriptions = [
+    'consumer.subscribe(Arrays.asList("t"));',
+    'List<String> names = new ArrayList<>(4); names.add("t"); consumer.subscribe(names);',
+    'consumer.subscribe(Collections.nCopies(2, "t"));',
+    'class Names { static final String OTHER = "u"; static void log() {} } Names.log(); consumer.subscribe(List.of("t"));',
+  ];
+  return expectLast(
+    "passed",
+    subscriptions.map((code) => [CREATE + java(code) + list, /^t$/]),
+  );
+});
+
 test("what steplog lacks is skipped, with the reason", () =>
   expectLast("skipped", [
     [sh(ACLS), /no authorizer/],

@@ -22,7 +22,7 @@ mod verifier;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::bytecode::Bytecode;
-pub(crate) use self::compiler::{Generation, Reference, ReferenceKind, Role, Unresolved, Usage};
+pub(crate) use self::compiler::{Constants, Generation, Reference, ReferenceKind, Role, Unresolved, Usage};
 pub(crate) use self::completion::Completion;
 pub(crate) use self::correction::Correction;
 pub(crate) use self::dependencies::{OtherListings, is_only_classes};

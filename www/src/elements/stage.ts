@@ -192,7 +192,8 @@ export class Stage extends Viewer<LiveRun> {
   #selectPart({ controls, session }: LiveRun): ShownPart {
     const { job } = this;
     // A listing's set-up or another class may name a topic too.
-    const constants = job instanceof ProgramJob ? job.check.calls.flatMap((call) => call.arguments.flat()) : [];
+    const calls = job instanceof ProgramJob ? job.check.calls : [];
+    const constants = calls.flatMap((call) => call.arguments.flatMap(({ strings }) => strings));
     const words = this.listener.rerun ? [] : [...(textOf(job.block).match(/[\w.-]+/g) ?? []), ...constants];
     const topics = controls.topics.flatMap(({ name }) => (words.includes(name) ? name : []));
     const named = { topics, groups: words, toolsSinceUs: this.job.beginUs };

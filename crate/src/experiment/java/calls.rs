@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::java::{Reference, ReferenceKind, Usage};
+use crate::java::{Constants, Reference, ReferenceKind, Usage};
 
 /// Each costs a search of the data flow.
 const CALLS_MAX: usize = 300;
@@ -12,8 +12,7 @@ const CALLS_MAX: usize = 300;
 pub(crate) struct ResolvedCall {
     /// Of the method, or of a constructor's class.
     name: String,
-    /// For each, the constants that it may be or contain.
-    arguments: Vec<Vec<String>>,
+    arguments: Vec<Constants>,
 }
 
 pub(super) fn resolved_calls(usage: &Usage) -> Vec<ResolvedCall> {

@@ -3,6 +3,8 @@
 //!
 //! It ignores the order of statements and takes methods of one name for one, so it may find too many.
 
+use serde::Serialize;
+
 use super::symbols::{FieldId, VariableId};
 use crate::java::syntax::tree::Name;
 use crate::ordered::BTreeMap;
@@ -24,9 +26,19 @@ pub(super) enum Value {
     /// That of one of its sources, or a collection of them.
     #[default]
     Passed,
-    Constant(String),
-    /// It is known only when the program runs.
+    String(String),
+    Int(i32),
+    /// It is known only when the program runs, or it is a constant of another type.
     Computed,
+}
+
+/// The constants that a value may be, or may contain. Only a string can be a name: the number in
+/// `new ArrayList<>(4)` is a capacity.
+#[derive(Debug, Clone, Default, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub(crate) struct Constants {
+    strings: Vec<String>,
+    numbers: Vec<i32>,
 }
 
 #[derive(Debug, Default)]
@@ -119,15 +131,21 @@ impl DataFlow {
         self.operands[self.operands.len().saturating_sub(count)..].to_vec()
     }
 
-    /// The constants that a value may be, or may contain.
-    pub fn constants(&self, node: Node) -> Vec<String> {
-        let (mut pending, mut seen, mut constants) = (vec![node], vec![false; self.vertices.len()], Vec::new());
+    pub fn constants(&self, node: Node) -> Constants {
+        let mut constants = Constants::default();
+        let mut seen = vec![false; self.vertices.len()];
+        let mut pending = vec![node];
+
         while let Some(node) = pending.pop() {
+            if std::mem::replace(&mut seen[node], true) {
+                continue;
+            }
+
             let vertex = &self.vertices[node];
             match &vertex.value {
-                _ if std::mem::replace(&mut seen[node], true) => {}
                 Value::Passed => pending.extend(vertex.sources.iter().chain(&vertex.contents).rev()),
-                Value::Constant(text) => constants.push(text.clone()),
+                Value::String(text) => constants.strings.push(text.clone()),
+                Value::Int(number) => constants.numbers.push(*number),
                 Value::Computed => {}
             }
         }

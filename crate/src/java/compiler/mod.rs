@@ -22,6 +22,7 @@ mod translate;
 mod typing;
 mod usage;
 
+pub(crate) use self::data_flow::Constants;
 pub(super) use self::generation::CommonCode;
 pub(crate) use self::generation::Generation;
 pub(crate) use self::usage::{DeclaredClass, Reference, ReferenceKind, Role, Unresolved, Usage};

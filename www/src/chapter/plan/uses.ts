@@ -158,21 +158,25 @@ export function commandUses(call: Call, getsSamples: boolean): Use[] {
 export function listingUses({ calls, canRun, sources }: JavaCheck): Use[] {
   const polls = calls.some(({ name }) => name === "poll");
   const needsRecords = polls || calls.some(({ name }) => name === "offsetsForTimes");
-  const hasPartitioner = calls.some(({ arguments: [key] }) => key?.includes("partitioner.class"));
+  const hasPartitioner = calls.some(({ arguments: [key] }) => key?.strings.includes("partitioner.class"));
   const reading = needsRecords && !sources.some(({ text }) => OTHER_FORMAT.test(text)) ? "consume" : "inspect";
   return (canRun ? calls : []).flatMap(({ name, arguments: args }): Use[] => {
-    const [first, second, third] = args;
+    const [first, second] = args.map(({ strings }) => strings);
+    const largestAt = (index: number, least: number): number => Math.max(least, ...(args[index]?.numbers ?? []));
+
     switch (name) {
       case "NewTopic":
-        return third ? topicUses("create", first, largest(second, 1), largest(third, 1)) : topicUses("create", first);
+        return args.length > 2
+          ? topicUses("create", first, largestAt(1, 1), largestAt(2, 1))
+          : topicUses("create", first);
       case "ProducerRecord":
         return topicUses(
           "write",
           first,
-          args.length > 3 ? largest(second, 0) + 1 : hasPartitioner ? PARTITIONER_CHOICES : 1,
+          args.length > 3 ? largestAt(1, 0) + 1 : hasPartitioner ? PARTITIONER_CHOICES : 1,
         );
       case "TopicPartition":
-        return topicUses(reading, first, largest(second, 0) + 1);
+        return topicUses(reading, first, largestAt(1, 0) + 1);
       case "subscribe":
       case "partitionsFor":
         return topicUses(reading, first);

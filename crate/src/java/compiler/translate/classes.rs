@@ -162,8 +162,13 @@ impl Translator<'_, '_> {
         }
         // A field whose value depends on itself is no constant.
         self.variables.set_field_constant(id, None);
+
+        // The initializer is compiled in the middle of another expression, and is not one of its operands.
+        let mark = self.findings.flow.mark();
         let mut inner = self.enter_class(owner, "", is_static);
         let value = inner.value(value, Some(&of)).and_then(|value| inner.assigned(value, &of));
+        self.findings.flow.take(mark);
+
         let constant = value.ok().and_then(|value| value.constant);
         self.variables.set_field_constant(id, constant.clone());
         constant

@@ -2,10 +2,10 @@
 
 use super::Translator;
 use super::expressions::Typed;
-use super::operators::constant_text;
+use crate::java::bytecode;
 use crate::java::compiler::data_flow::{Holder, Node, Value};
 use crate::java::compiler::symbols::{ClassId, MethodId, Type};
-use crate::java::syntax::tree::{Expression, ExpressionKind, Name, Position};
+use crate::java::syntax::tree::{Constant, Expression, ExpressionKind, Name, Position};
 
 impl Translator<'_, '_> {
     /// `None` outside the first file.
@@ -63,9 +63,10 @@ impl Translator<'_, '_> {
         if !self.findings.flow.is_recording() {
             return;
         }
-        let value = match (constant_text(typed), &expression.kind) {
-            (Some(text), _) => Value::Constant(String::from_utf16_lossy(&text)),
-            (_, ExpressionKind::Binary(..) | ExpressionKind::Index(..)) => Value::Computed,
+        let value = match (&typed.constant, &expression.kind) {
+            (Some(Constant::Text(text)), _) => Value::String(String::from_utf16_lossy(text)),
+            (Some(Constant::Number(_, bytecode::Value::Int(number))), _) => Value::Int(*number),
+            (Some(_), _) | (_, ExpressionKind::Binary(..) | ExpressionKind::Index(..)) => Value::Computed,
             _ => return,
         };
         self.findings.flow.merge_as(mark, value);
