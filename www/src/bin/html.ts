@@ -7,7 +7,7 @@ import { escapeAttribute } from "../basics/escape-html.js";
 import { isPlayground } from "../catalog/location.js";
 import { FILE_CHARACTERS_MAX } from "../lab/file-limit.js";
 import { readPackagedSite } from "../report/packaged-site.js";
-import { embedPage, readText, singleFile } from "../report/single-file.js";
+import { embedPage, singleFile, sitePage } from "../report/single-file.js";
 import { isFolder, refuseOtherFormat } from "./chapter/folder.js";
 import { type Command, UsageError, oneOf } from "./command.js";
 import { fileAt, isChapter } from "./experiment-file.js";
@@ -48,10 +48,10 @@ A folder gets a page for each chapter, index.html and steplog.js. Its --output i
     if (name === undefined && labOption) throw new UsageError(`--${labOption} needs an experiment's name or file`);
     const page =
       name === undefined
-        ? readText(readPackagedSite, "index.html")
+        ? sitePage(readPackagedSite, "index.html")
         : labPage(openExperiment(name, values), lang, playground);
     const file = await singleFile(readPackagedSite, await page);
-    writeOutput(output, Buffer.from(await file.arrayBuffer()), lang);
+    await writeOutput(output, Buffer.from(await file.arrayBuffer()), lang);
     return 0;
   },
 };

@@ -26,13 +26,29 @@ interface Contents {
   startsEarly?: boolean;
 }
 
-export async function readText(read: ReadSiteFile, path: string): Promise<string> {
+async function readText(read: ReadSiteFile, path: string): Promise<string> {
   return new TextDecoder().decode(await read(path));
+}
+
+/**
+ * A page of the site without its scripts, and with its stylesheets and icon inside it.
+ * A user's text must be added afterwards, so that these replacements cannot change it.
+ */
+export async function sitePage(read: ReadSiteFile, path: string): Promise<string> {
+  let markup = withoutLinks(await readText(read, path), "beside")
+    .replace(/\s*(<script [^>]*><\/script>|<link rel="modulepreload"[^>]*>)/g, "")
+    .replaceAll('"./favicon.svg"', `"${await iconUrl(read)}"`);
+
+  for (const [link, stylesheet = ""] of markup.matchAll(STYLESHEET)) {
+    const css = await readText(read, stylesheet);
+    markup = markup.replace(link, () => `<style>${css}</style>`);
+  }
+  return markup;
 }
 
 /** embed.html, with `bodyStart` in place of `<body>`. */
 export async function embedPage(read: ReadSiteFile, language: Language, title: string, bodyStart: string) {
-  return (await readText(read, "embed.html"))
+  return (await sitePage(read, "embed.html"))
     .replace('<html lang="en">', `<html lang="${language}">`)
     .replace(/(?<=<title>).*(?=<\/title>)/, () => escape(title))
     .replace("<body>", () => bodyStart);
@@ -41,18 +57,10 @@ export async function embedPage(read: ReadSiteFile, language: Language, title: s
 export const iconUrl = async (read: ReadSiteFile): Promise<string> =>
   `data:image/svg+xml;base64,${btoa(binaryString(await read("favicon.svg")))}`;
 
-/** Replaces a page's scripts, stylesheets and icon, and adds the files that the script fetches. */
+/** Adds the site's script to a page, with the files that the script fetches. */
 export async function singleFile(read: ReadSiteFile, page: string, contents: Contents = {}): Promise<Blob> {
-  let markup = withoutLinks(page, "beside")
-    .replace(/\s*(<script [^>]*><\/script>|<link rel="modulepreload"[^>]*>)/g, "")
-    .replaceAll('"./favicon.svg"', `"${await iconUrl(read)}"`);
-  // A link in the body is an author's, and names no file of the site.
-  for (const [link, path = ""] of markup.slice(0, markup.indexOf("</head>")).matchAll(STYLESHEET)) {
-    const css = await readText(read, path);
-    markup = markup.replace(link, () => `<style>${css}</style>`);
-  }
-  const end = markup.lastIndexOf("</body>");
-  return new Blob([markup.slice(0, end), await scriptElements(read, contents), markup.slice(end)], {
+  const end = page.lastIndexOf("</body>");
+  return new Blob([page.slice(0, end), await scriptElements(read, contents), page.slice(end)], {
     type: "text/html",
   });
 }
