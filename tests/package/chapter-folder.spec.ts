@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 
-import { CREATE, fence } from "../chapters/examples.ts";
+import { CREATE, fence, prints } from "../chapters/examples.ts";
 import { button } from "../support/button.ts";
 import { tool } from "../support/chapters.ts";
 import { expect, printedUrl, test } from "./fixtures.ts";
@@ -69,6 +69,33 @@ test("html follows SUMMARY.md, replaces its own pages, and writes none if anothe
   expect((await steplog(directory, "html", "book", "-o", "site")).status).toBe(2);
   expect(readFileSync(join(directory, "site/index.html"), "utf8")).toBe("mine");
   expect(existsSync(join(directory, "site/2.html"))).toBe(false);
+});
+
+test("an update leaves alone an output that is true in the chapter that includes it", async () => {
+  const part = fence("sh", tool("topics", "--list")) + prints("t");
+  const files = {
+    "book/a.md": `${CREATE}<!--@include: part.md-->\n<!--@include: more.md#list-->`,
+    "book/part.md": part,
+    "book/more.md": `${fence("sh", create("u"))}## List\n\n${part}`,
+  };
+  const directory = withFiles(files);
+
+  const { status, stdout, stderr } = await steplog(directory, "check", "book", "--update");
+  expect([status, stdout.match(/\w+\.md(?=.*FAILED)/g)]).toEqual([1, ["more.md"]]);
+  expect(stderr).toMatch(/part.md is read only as a part of[^]*more.md:\d+: not updated, because another chapter/);
+  for (const [name, text] of Object.entries(files)) expect(readFileSync(join(directory, name), "utf8")).toBe(text);
+});
+
+test("a single file has the chapter's scripts and text as they are written", async () => {
+  const script = '<script src="https://example.org/a.js"></script>';
+  const link = '<a data-beside="" href="https://example.org">a</a>';
+  const directory = withFiles({
+    "a.md": `${script}\n\n${link}\n\n${fence("text", 'icon = "./favicon.svg"')}${CREATE}`,
+  });
+
+  expect((await steplog(directory, "html", "a.md")).status).toBe(0);
+  const [main] = /<main>.*?<\/main>/s.exec(readFileSync(join(directory, "a.html"), "utf8")) ?? [];
+  for (const text of [script, link, '"./favicon.svg"']) expect(main).toContain(text);
 });
 
 test("a text file gets advice, and a chapter without code a warning", async () => {

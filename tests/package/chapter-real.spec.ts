@@ -1,6 +1,6 @@
 // `steplog check --real`.
 import { spawnSync } from "node:child_process";
-import { readdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { CONSUME, CREATE, SEND, java, prints, sh } from "../chapters/examples.ts";
@@ -40,6 +40,19 @@ test("a block on a lesson is named, and is no pass", () => {
   const chapter = `<step-lab experiment="hello"></step-lab>\n\n<step-command for="hello">\n\n${CREATE}</step-command>`;
   const blocks = [{ status: "skipped", reasons: [expect.stringContaining("copy of a lesson")] }];
   expect(checkForReal(chapter)).toMatchObject({ status: 3, blocks });
+});
+
+test("a temporary folder with a comma is refused, because a broker would split its path", () => {
+  const cwd = projectWithNative();
+  const temporary = join(cwd, "Temp,old");
+  mkdirSync(temporary);
+  writeFileSync(join(cwd, "a.md"), CREATE);
+  const before = readdirSync(cwd);
+
+  const args = ["node_modules/steplog/dist/bin.js", "check", "a.md", "--real"];
+  const env = { ...process.env, TMPDIR: temporary, TEMP: temporary };
+  const { status, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: "utf8" });
+  expect([status, stderr, readdirSync(cwd)]).toEqual([2, expect.stringMatching(/comma[^]*TMPDIR/), before]);
 });
 
 test("without the native package, it says what to install", async () => {

@@ -34,6 +34,14 @@ for (const [name, text] of Object.entries({
   "binary.txt": "a\0",
   "A.java": "x\n  // #region send\n  a\n  // #region inner\n  b\n  // #endregion\n  // #endregion send\ny\n",
   "B.java": "x\n// ANCHOR: all\na\n// ANCHOR: all-2\nb\n// ANCHOR_END: all-2\nc\n// ANCHOR_END: all\n",
+  "Twice.java": "// ANCHOR: a\none\n// ANCHOR_END: a\n// ANCHOR: a\ntwo\n// ANCHOR_END: a\n",
+  "twice.sh": "# region a\none\n# endregion a\n# region a\ntwo\n# endregion a\n",
+  "Folded.java": "// #region all\n// region the settings\na\n// endregion\n/* #endregion */\nb\n// #endregion all\nc\n",
+  "Open.java": "// #region send\na\n",
+  "scripts/create": "create\n",
+  Makefile: "make\n",
+  "../book.toml": '[output.html.code.hidelines]\npython = "!!"\n',
+  "parts/open.md": `---\ntitle: a\n\n${fence("sh", "a")}\n---\n`,
   "parts/part.md": `---\ntitle: a\n---\n## One\n${fence("sh", "one")}## Two\n${fence("sh", "{{#include two.txt}}")}`,
   "parts/two.txt": "two",
   "loop.md": "<!--@include: loop.md-->",
@@ -67,7 +75,18 @@ test("a block has the text that its site shows", () => {
     ["<!--@include: ./parts/part.md-->", "sh: one; sh: two"],
     ["<!-- @include: ./parts/part.md#one -->", "sh: one"],
     ["<!--@include: ./parts/part.md{8,}-->", "sh: two"],
-    [fence("java", "<!--@include: A.java#send{2,}-->"), "java: b"],
+    // VitePress counts the lines of the markers inside a region.
+    [fence("java", "<!--@include: A.java#send{3,3}-->"), "java: b"],
+    ["<<< ./Folded.java#all", "java: a|/* #endregion */|b"],
+    ["<<< scripts/create{sh}\n<<< Makefile", "sh: create; undefined: make"],
+    [fence("java", "{{#include Twice.java:a}}"), "java: one"],
+    [fence("java,hidelines=~", "~a", "  ~b ~", "c ~"), "java: a|  b ~|c ~"],
+    [fence("python", "!!a", "~b"), "python: a|~b"],
+    [fence("sh", "a \\", "# highlight-next-line", "b"), "sh: a \\|b"],
+    [fence("java", "// highlight-start", "a", "/* highlight-end */", "b"), "java: a|b"],
+    [fence("sh {1}", "# highlight-next-line", "a"), "sh: # highlight-next-line|a"],
+    [`---\nabout: |\n${indented(fence("sh", "a"))}---\n${fence("sh", "b")}`, "sh: b"],
+    [fence("sh [a\u00a0b]", "\u3000a"), "sh: a"],
     [fence("java,ignore", "{{#include B.java:all}}"), "java: a|b|c"],
     [fence("sh", ...[":2", "::2", ":2:", ":1:1"].map((range) => `{{#include lines.txt${range}}}`)), "sh: b|a|b|b|c|a"],
     [indented(fence("sh", "{{#include lines.txt}}"), "> "), "sh: a|b|c"],
@@ -113,6 +132,8 @@ test("an include that cannot be followed is a mistake, and none leaves the proje
     ["<<< gone.java", /cannot read gone.java/],
     ["<<< binary.txt", /not a text file/],
     ["<<< A.java#sned", /no region or anchor "sned"/],
+    ["<<< Open.java#send", /region "send" of Open.java has no end/],
+    ["<<< scripts/craete", /cannot read scripts.craete/],
     ["{{#include lines.txt:9:}}", /no lines/],
     ["{{#include loop.md}}", /loop.md:1: .*includes itself/],
   ] as const) {
@@ -122,11 +143,11 @@ test("an include that cannot be followed is a mistake, and none leaves the proje
   }
 });
 
-test("an update rewrites the chapter's own output below an include, and never an include", () => {
+test("an update rewrites the chapter's own output below an include, and never an include", async () => {
   const included = `<!--@include: parts/part.md#one-->\n<<< lines.txt\n${fence("text", "{{#include brace.txt}}")}`;
   const { file, fences } = read(included + fence("text", "old"));
   const updates = fences.map((block) => ({ line: lineOf(block), written: linesOf(block.text), revised: ["new"] }));
-  assert.deepEqual(updateFile(file.path, updates), ["included", "included", "included", undefined]);
+  assert.deepEqual(await updateFile(file.path, updates), ["included", "included", "included", undefined]);
   assert.equal(readFileSync(file.path, "utf8"), included + fence("text", "new"));
 });
 
@@ -170,6 +191,13 @@ test("what a site may show in another way gets a warning with its line, and is n
     [`a\n${indented(fence("sh", "a"))}`, /^a.md:2: .*paragraph above/],
     [`<details>\n${fence("sh", "a")}</details>`, /^a.md:2: .*blank line/],
     ["- ```sh\n  a\n\nb", /^a.md:1: .*not closed/],
+    ["<<< twice.sh#a", /^a.md:1: twice.sh has several regions "a"/],
+    ["a\n<<< scripts/create", /^a.md:2: <<< scripts.create is not understood/],
+    [`\u200b${fence("sh", "a")}`, /^a.md:1: .*invisible character, U\+200B/],
+    [indented(fence("", "a"), "\u3000\u3000"), /^a.md:1: .*U\+3000.*\na.md:3: .*U\+3000/],
+    [fence("\ufeffjava", "a"), /^a.md:1: .*U\+FEFF/],
+    [`\`\`\`sh\na\n\`\`\`\u00a0\n\n${fence("", "b")}`, /^a.md:3: .*U\+00A0/],
+    ["\u2060<<< ./lines.txt", /^a.md:1: .*U\+2060/],
     ["a\n![](gone.png)", /^a.md:2: src="gone.png"/],
     ['<link rel="stylesheet" href="lines.txt">', /^a.md:1: .*not a .css file/],
     ['<link rel="stylesheet" href="../styles/a.css">', /^a.md:1: .*b.css" is not embedded/],
@@ -178,6 +206,20 @@ test("what a site may show in another way gets a warning with its line, and is n
     const { mistakes, warnings } = read(text);
     assert.match(warnings, warning);
     assert.equal(mistakes, "");
+  }
+});
+
+test("front matter without its end hides no block above the next rule", () => {
+  for (const [text, code] of [
+    [`---\ntitle: a\n\n# A\n\n${fence("sh", "a")}\n---\n`, "sh: a"],
+    [`---\ntitle: a\n\n1. Run:\n\n${indented(fence("sh", "a"), "   ")}\n---\n`, "sh: a"],
+    [`+++\ntitle = "a"\n\n${fence("sh", "a")}\n+++\n`, "sh: a"],
+    ["---\ntitle: a\n\n<!--@include: parts/part.md#one-->\n\n---\n", "sh: one"],
+    ["<!--@include: parts/open.md-->", "sh: a"],
+  ] as const) {
+    const found = read(text);
+    assert.equal(found.code, code, text);
+    assert.match(found.warnings, /^a.md:1: .*front matter is not closed/);
   }
 });
 
@@ -191,6 +233,8 @@ test("the page has the author's prose", () => {
     ["::: details *More*\na\n:::", /<summary><em>More<\/em><\/summary>\s*<p>a<\/p>\s*<\/details>/],
     ["> [!TIP]\n> a", /box-tip.*TIP<\/div>\s*<p>\sa/],
     ["a Deque<ProducerBatch>", /Deque&lt;ProducerBatch&gt;/],
+    [fence("text,hidelines=~", "~a", "b"), /<span hidden="">a\n<\/span>b\n/],
+    [fence("text", "# highlight-next-line", "a", "b"), /<mark>a<\/mark>\nb\n/],
     ["- [x] a", /checkbox.*checked/],
     ["$a*b*c \\{$", /\$a\*b\*c \\\{\$/],
     ["kafka-topics.sh https://example.org", /<p>kafka-topics.sh <a /],

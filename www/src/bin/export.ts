@@ -60,7 +60,7 @@ export const exportCommand: Command = {
     };
     checkReplacing([output]);
     if (format === "storyboard") {
-      writeOutput(output, storyboardOf(experiment, lesson), language);
+      await writeOutput(output, storyboardOf(experiment, lesson), language);
       return 0;
     }
     const [link, page] = [linkOf(lesson, experiment, values.step), values.link];
@@ -71,7 +71,7 @@ export const exportCommand: Command = {
     }));
     // Only the browser knows how many images there are. All are checked first, so that a refusal writes nothing.
     checkReplacing(files.map(({ path }) => path));
-    for (const { path, content } of files) writeOutput(path, content, language);
+    for (const { path, content } of files) await writeOutput(path, content, language);
     if (format === "markdown" && !page) console.error("It has no link to the live lab. --link URL adds one.");
     return 0;
   },

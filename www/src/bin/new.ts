@@ -1,6 +1,6 @@
 // `steplog new`: writes a lesson to start from, as the native command does.
 
-import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 
 import en from "../../../crate/src/native/cli/new/en.toml";
@@ -29,11 +29,23 @@ export const newCommand: Command = {
 /** If the file exists, returns its text instead, or an empty one. */
 function create(path: string, text: string): string | undefined {
   mkdirSync(dirname(path), { recursive: true });
+
+  let file;
   try {
-    writeFileSync(path, text, { flag: "wx" });
-    return undefined;
+    file = openSync(path, "wx");
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
     return statSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path, "utf8") : "";
+  }
+
+  try {
+    writeFileSync(file, text);
+    return undefined;
+  } catch (error) {
+    // The next attempt would take a partial file for the author's.
+    rmSync(path);
+    throw error;
+  } finally {
+    closeSync(file);
   }
 }

@@ -1,8 +1,5 @@
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
-
 import type { CommandOutput } from "../../pkg/steplog.js";
-import { messageOf } from "../messages/error-message.js";
+import { replaceFile } from "../files/replace-file.js";
 import type { Language } from "../messages/language.js";
 import { commandMessages } from "./messages.js";
 
@@ -15,13 +12,9 @@ export function printOutput({ stdout, stderr, status }: CommandOutput): number {
 }
 
 /** Writes a command's result, with its directory, and says so. */
-export function writeOutput(path: string, content: string | Buffer, language: Language): void {
-  try {
-    if (!existsSync(dirname(path))) mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, content);
-  } catch (error) {
-    throw new Error(`cannot write ${path}: ${messageOf(error)}`, { cause: error });
-  }
+export async function writeOutput(path: string, content: string | Buffer, language: Language): Promise<void> {
+  await replaceFile(path, content);
+
   const bytes = Buffer.byteLength(content);
   const size = bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} KB` : `${(bytes / 1e6).toFixed(1)} MB`;
   console.error(commandMessages[language].wrote(path, size));

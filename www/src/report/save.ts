@@ -1,10 +1,7 @@
 // Saves a report from Node.
 
-import { mkdir, writeFile } from "node:fs/promises";
-import { existsSync } from "node:fs";
-import { dirname } from "node:path";
-
 import { Session } from "../../pkg/steplog.js";
+import { replaceFile } from "../files/replace-file.js";
 import type { Language } from "../messages/language.js";
 import { openingStill } from "./opening.js";
 import { readPackagedSite } from "./packaged-site.js";
@@ -14,9 +11,7 @@ const SLICE_BYTES = 1 << 20;
 
 export async function saveReport(path: string, recording: Recording, language: Language): Promise<void> {
   const html = await reportHtml(readPackagedSite, recording, language, await openingStill(Session, recording));
-  // Windows refuses to create the root of a drive.
-  if (!existsSync(dirname(path))) await mkdir(dirname(path), { recursive: true });
-  await writeFile(path, slices(html));
+  await replaceFile(path, slices(html));
 }
 
 /** Avoids a second copy of a large report. */

@@ -1,15 +1,15 @@
 // A chapter, or the chapters of a folder: their order, their pages, and the list of them.
 
 import { basename, dirname, resolve } from "node:path";
-import { unescape } from "node:querystring";
 
 import { escape, escapeAttribute } from "../../basics/escape-html.js";
 import type { Language } from "../../messages/language.js";
 import { colourful } from "../../site/highlight-code.js";
 import { UsageError } from "../command.js";
 import { printable } from "../output.js";
+import { isSummary, readContents } from "./contents.js";
 import { embedFiles } from "./embedded-files.js";
-import { chaptersAt, isFolder } from "./folder.js";
+import { isFolder } from "./folder.js";
 import { type AddressOf, hrefFrom, linkChapters, pagePath } from "./page-links.js";
 import { MarkdownFile, printWarning } from "./markdown.js";
 import { chapterMessages } from "./messages.js";
@@ -19,16 +19,21 @@ import { titleOf } from "./title.js";
 
 export const INDEX = "index.html";
 
-/** As mdBook's SUMMARY.md links to them, and only those. Otherwise by name, with 2 before 10, and a folder's own page first. */
-function inReadingOrder(files: MarkdownFile[]): MarkdownFile[] {
-  const summary = files.find(({ path }) => basename(path) === "SUMMARY.md");
-  const listed = (summary?.tags ?? []).flatMap((tag) => {
-    const href = tag.getAttribute("href");
-    return href && summary ? resolve(dirname(summary.path), unescape(href)) : [];
-  });
-  if (summary) return [...new Set(listed.flatMap((target) => files.filter(({ path }) => resolve(path) === target)))];
+/** With 2 before 10, and a folder's own page first. */
+function sortedByName(files: MarkdownFile[]): MarkdownFile[] {
   const name = ({ path }: MarkdownFile): string => path.replace(/((?<![^/\\])(index|readme))?\.\w+$/i, "");
-  return files.sort((one, other) => name(one).localeCompare(name(other), "en", { numeric: true }));
+  return files.toSorted((one, other) => name(one).localeCompare(name(other), "en", { numeric: true }));
+}
+
+/** The chapters that get a page, in reading order. As in mdBook, a SUMMARY.md selects them. */
+function publishedChapters(folder: string, language: Language): MarkdownFile[] {
+  const { chapters, listed } = readContents([folder], language);
+  if (!listed) return sortedByName(chapters);
+
+  for (const file of chapters)
+    if (!listed.includes(file) && !isSummary(file))
+      printWarning(`${file.path}: ${file.source.say.notListed}`, language);
+  return listed;
 }
 
 export class Book {
@@ -47,9 +52,7 @@ export class Book {
     this.home = path;
     if (!isFolder(path)) return;
     const say = chapterMessages[language ?? "en"];
-    const files = inReadingOrder(
-      chaptersAt(path).map((chapter) => new MarkdownFile(chapter, language ?? "en", [path])),
-    );
+    const files = publishedChapters(path, language ?? "en");
     if (files.length === 0) throw new UsageError(say.noChapters(path));
     const byPage = new Map<string, string>();
     for (const file of files) {

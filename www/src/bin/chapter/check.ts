@@ -6,12 +6,13 @@ import type { Language } from "../../messages/language.js";
 import { UsageError } from "../command.js";
 import { printable } from "../output.js";
 import { realMessages } from "../real/messages.js";
-import { RealLabs, requireBinary } from "../real/real-labs.js";
+import { RealLabs, checkRequirements } from "../real/real-labs.js";
+import { readContents } from "./contents.js";
 import { Elements } from "./elements.js";
 import { FileLabs } from "./file-labs.js";
-import { chaptersAt } from "./folder.js";
 import { MarkdownFile, type MarkdownTag, lineOf } from "./markdown.js";
 import { chapterMessages } from "./messages.js";
+import { isBlockIncluded } from "./parts.js";
 import {
   blockReport,
   countOf,
@@ -34,8 +35,7 @@ interface Options {
   language: Language;
 }
 
-function readLabs(path: string, { marked, language }: Options, given: string[]): FileLabs {
-  const file = new MarkdownFile(path, language, given);
+function readLabs(file: MarkdownFile, { marked, language }: Options): FileLabs {
   const chapter = readChapter(file.parts, marked ? "off" : "");
   for (const { fence, reason } of chapter.unused) file.report(lineOf(fence), chapterMessages[language].unused[reason]);
   const labs = new FileLabs(file, chapter, language);
@@ -88,29 +88,46 @@ async function runForReal(labs: FileLabs, simulated: JudgedBlock[]): Promise<Ran
   return { ...ran, real: { processes: host.processes, skipped } };
 }
 
-/** After an update, the chapter is checked as it then stands. */
-async function checkChapter(labs: FileLabs, options: Options): Promise<Ran & { elements: ElementReport[] }> {
+/** After an update, the chapter is checked as it then stands. `files` are all chapters that are being checked. */
+async function checkChapter(
+  labs: FileLabs,
+  files: MarkdownFile[],
+  options: Options,
+): Promise<Ran & { elements: ElementReport[] }> {
   const { file, language } = labs;
   const simulated = await runBlocks(labs, labs);
   const ran = options.real ? await runForReal(labs, simulated.judged) : simulated;
   const { judged, blocks } = ran;
-  if (options.update && updateOutputs(file.path, judged, language))
-    return checkChapter(readLabs(file.path, options, [file.project.root]), { ...options, update: false });
+
+  if (options.update && (await updateOutputs(file, judged, files))) {
+    const updated = new MarkdownFile(file.path, language, [file.project.root]);
+    return checkChapter(readLabs(updated, options), files, { ...options, update: false });
+  }
+
   const failed = judged.flatMap(({ block, verdict }) => (verdict.problems.length > 0 ? block : []));
   return { ...ran, blocks: blocks.sort((a, b) => a.line - b.line), elements: new Elements(labs, failed).check() };
 }
 
-/** Returns whether the file has changed. What a block prints after a failure is not what the text means. */
-function updateOutputs(path: string, judged: JudgedBlock[], language: Language): boolean {
-  const say = chapterMessages[language];
+/** Resolves to whether the file has changed. */
+async function updateOutputs(file: MarkdownFile, judged: JudgedBlock[], files: MarkdownFile[]): Promise<boolean> {
+  const { path } = file;
+  const { say } = file.source;
+
   const outputs = judged.flatMap(({ update, verdict }, index) => {
     if (!update) return [];
-    const followsFailure = judged.slice(0, index + 1).some(({ verdict }) => verdict.problems.length > 0);
-    const isEmpty = verdict.caveats.includes("noData") || update.revised.join("").trim() === "";
-    return { update, refusal: followsFailure ? "failed" : isEmpty ? "empty" : undefined } as const;
+
+    let refusal: keyof typeof say.notUpdated | undefined;
+    // What a block prints after a failure is not what the text means.
+    if (judged.slice(0, index + 1).some(({ verdict }) => verdict.problems.length > 0)) refusal = "failed";
+    else if (verdict.caveats.includes("noData") || update.revised.join("").trim() === "") refusal = "empty";
+    // It may be true in the chapter that includes it.
+    else if (isBlockIncluded(file, update.line, files)) refusal = "shared";
+    return { update, refusal };
   });
+
   const updates = outputs.flatMap(({ update, refusal }) => (refusal ? [] : update));
-  const refusals = updateFile(path, updates);
+  const refusals = await updateFile(path, updates);
+
   // The lines are those of the updated file, as in the report that follows.
   let addedLines = 0;
   for (const { update, refusal = refusals[updates.indexOf(update)] } of outputs) {
@@ -125,8 +142,9 @@ export async function checkChapters(paths: string[], options: Options): Promise<
   const { json, language } = options;
   const say = chapterMessages[language];
   if (paths.length === 0) throw new UsageError(say.expectedPaths);
-  if (options.real) requireBinary();
-  const chapters = [...new Set(paths.flatMap(chaptersAt))].map((path) => readLabs(path, options, paths));
+  if (options.real) checkRequirements();
+  const files = readContents(paths, language).chapters;
+  const chapters = files.map((file) => readLabs(file, options));
   for (const { file } of chapters) file.printWarnings();
   const mistakes = chapters.flatMap(({ file }) => file.mistakes);
   if (mistakes.length > 0) throw new UsageError(printable(mistakes.join("\n")));
@@ -135,7 +153,7 @@ export async function checkChapters(paths: string[], options: Options): Promise<
   const advice = new Set<string>();
   const real = { processes: 0, skipped: 0 };
   for (const labs of chapters) {
-    const checked = await checkChapter(labs, options);
+    const checked = await checkChapter(labs, files, options);
     blocks.push(...checked.blocks);
     elements.push(...checked.elements);
     real.processes += checked.real?.processes ?? 0;

@@ -1,11 +1,12 @@
-// Finds the chapters in a folder.
+// Finds the Markdown files in a folder.
 
-import { existsSync, readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 import { UsageError } from "../command.js";
 import { isChapter, readExperiment } from "../experiment-file.js";
-import { chapterMessages } from "./messages.js";
+import { type ChapterMessages, chapterMessages } from "./messages.js";
+import { Project } from "./project.js";
 
 const DOCUMENT = /\.(te?xt|rst|adoc|asciidoc|org|tex|docx?|odt|rtf|pdf|html?)$/i;
 /** Comments, and then a key or a table. */
@@ -28,14 +29,39 @@ export function refuseOtherFormat(path: string): void {
     throw new UsageError((_, language) => chapterMessages[language].notMarkdown(path, path.replace(DOCUMENT, ".md")));
 }
 
-export function chaptersAt(path: string): string[] {
-  const stats = statSync(path, { throwIfNoEntry: false });
-  if (!stats) throw new UsageError((say) => say.unreadable(path, say.noSuchFile));
-  refuseOtherFormat(path);
-  if (!stats.isDirectory() && !isChapter(path))
-    throw new UsageError((_, language) => chapterMessages[language].notChapter(path));
-  if (!stats.isDirectory()) return [path];
-  const entries = readdirSync(path, { withFileTypes: true }).filter(({ name }) => !/^(\.|node_modules$)/.test(name));
-  const names = entries.flatMap((entry) => (entry.isDirectory() || isChapter(entry.name) ? entry.name : []));
-  return names.sort().flatMap((name) => chaptersAt(join(path, name)));
+export interface Found {
+  files: string[];
+  /** The symbolic links that are not followed, each with the name of its message. */
+  leftOut: { path: string; reason: keyof ChapterMessages["linkNotFollowed"] }[];
+}
+
+/** `given` are the paths of the command line. Hidden files and node_modules are left out, as site generators do. */
+export function findMarkdown(given: string[]): Found {
+  const found: Found = { files: [], leftOut: [] };
+
+  /** `above` are the real paths of the folders through which the search has come. */
+  const search = (folder: string, project: Project, above: string[]): void => {
+    const visited = [...above, realpathSync(folder)];
+    for (const name of readdirSync(folder).sort()) {
+      const path = join(folder, name);
+      if (name.startsWith(".") || name === "node_modules") continue;
+
+      if (!isFolder(path)) {
+        if (isChapter(name)) found.files.push(path);
+        else if (!existsSync(path)) found.leftOut.push({ path, reason: "broken" });
+      } else if (!project.contains(path)) found.leftOut.push({ path, reason: "outside" });
+      else if (visited.includes(realpathSync(path))) found.leftOut.push({ path, reason: "circular" });
+      else search(path, project, visited);
+    }
+  };
+
+  for (const path of given) {
+    if (!existsSync(path)) throw new UsageError((say) => say.unreadable(path, say.noSuchFile));
+    refuseOtherFormat(path);
+
+    if (isFolder(path)) search(path, new Project(path, given), []);
+    else if (isChapter(path)) found.files.push(path);
+    else throw new UsageError((_, language) => chapterMessages[language].notChapter(path));
+  }
+  return { ...found, files: [...new Set(found.files)] };
 }

@@ -39,9 +39,17 @@ const en = {
   diagram: (language: string) => `this ${language} diagram is shown as its source. To show the picture, use an image`,
   mathematics: "mathematics is shown as its source",
   invalidFrontMatter: "the front matter is invalid, so its title is not used. A value with a colon needs quotes",
+  unclosedFrontMatter:
+    "the front matter is not closed, so it is read as text. End it with a line like its first, right below its last key",
+  invisibleInFence: (character: string) =>
+    `this line has an invisible character, ${character}, which can keep it from beginning or ending a code block. Delete it`,
   invalidDownload: 'data-step-download must be an http(s) or relative address, such as "/downloads/steplog-0.5.0.tgz"',
   notIncluded: (why: string) => `nothing is included: ${why}`,
   noRegion: (path: string, name: string) => `${path} has no region or anchor "${name}"`,
+  unclosedRegion: (path: string, name: string) =>
+    `the region "${name}" of ${path} has no end: add a comment with \`#endregion ${name}\``,
+  repeatedRegion: (path: string, name: string) =>
+    `${path} has several regions "${name}". steplog includes all of them, but VitePress 1 only the first. Give each its own name`,
   noLines: (path: string) => `${path} has no lines in this range`,
   includesItself: (path: string) => `${path} includes itself`,
   includesTooMuch: (lines: number) => `the chapter already includes more than ${lines.toLocaleString("en")} lines`,
@@ -52,6 +60,16 @@ const en = {
   noAnchor: "no heading has this anchor",
   noSuchChapter: "no chapter is there, and other files are not published",
   outsideFolder: (path: string, folder: string) => `${path} is not among the chapters of ${folder}`,
+  linkNotFollowed: {
+    broken: "this symbolic link is not read, because it leads nowhere",
+    outside:
+      "this linked folder is not read, because it is outside the project. Run `git init` in a folder that has both",
+    circular: "this linked folder is not read, because it leads back to a folder above it",
+  },
+  noSuchEntry: (href: string, hint: string) => `there is no chapter ${href}${hint}`,
+  entryNotRead: (href: string) => `${href} is left out, because it is not among this folder's Markdown files`,
+  notListed: "it gets no page, because no SUMMARY.md lists it",
+  partOf: (path: string, chapters: string[]) => `${path} is read only as a part of ${chapters.join(", ")}`,
   notWritten: (page: string) =>
     `it links to ${page}, which does not exist yet. \`steplog html FOLDER\` writes all chapters`,
   samePage: (one: string, other: string) => `${one} and ${other} would be the same page. Rename one of them`,
@@ -94,6 +112,7 @@ const en = {
     empty: "not updated, because its block has received or printed nothing",
     encoding: "not updated, because the file is not UTF-8",
     included: "not updated, because it is included from another file. Edit that file",
+    shared: "not updated, because another chapter includes it. If it is wrong there too, check this file alone",
     notFence: "not updated, because it is no plain fenced block, or the file has changed meanwhile",
     unwritable: "not updated, because the output has a code fence or a control character",
   },
@@ -104,7 +123,9 @@ If it is only meant to be read, put <div data-step-commands="off"> around it.
 If it assumes a fresh cluster, put <div data-step-cluster></div> before it.`,
 };
 
-const zh: typeof en = {
+export type ChapterMessages = typeof en;
+
+const zh: ChapterMessages = {
   expectedPaths: "缺少参数：Markdown 文件或目录，例如 `steplog check chapter.md`",
   notChapter: (path) => `${path} 既不是目录，也不是 .md 或 .mdx 文件`,
   noBlocks: "没有可以运行的代码块。Java 请用 ```java 标记，命令请用 ```sh 标记",
@@ -137,9 +158,14 @@ const zh: typeof en = {
   diagram: (language) => `这个 ${language} 图以源码显示。如需显示图形，请改用图片`,
   mathematics: "数学公式以源码显示",
   invalidFrontMatter: "front matter 无效，因此没有使用其中的标题。含冒号的值需要加引号",
+  unclosedFrontMatter: "front matter 没有结束，已按正文读取。请在最后一个键的下一行，写上与首行相同的结束标记",
+  invisibleInFence: (character) => `这一行含有不可见字符 ${character}，可能因此无法开始或结束代码块。请删除它`,
   invalidDownload: 'data-step-download 必须是 http(s) 地址或相对地址，例如 "/downloads/steplog-0.5.0.tgz"',
   notIncluded: (why) => `无法引入：${why}`,
   noRegion: (path, name) => `${path} 中没有名为“${name}”的 region 或锚点`,
+  unclosedRegion: (path, name) => `${path} 中的 region“${name}”没有结束：请添加注释 \`#endregion ${name}\``,
+  repeatedRegion: (path, name) =>
+    `${path} 中有多个名为“${name}”的 region。steplog 会全部引入，而 VitePress 1 只引入第一个。请为它们分别命名`,
   noLines: (path) => `${path} 在这个范围内没有任何行`,
   includesItself: (path) => `${path} 循环引入了自身`,
   includesTooMuch: (lines) => `本文引入的内容已超过 ${lines.toLocaleString("en")} 行`,
@@ -150,6 +176,15 @@ const zh: typeof en = {
   noAnchor: "没有标题使用这个锚点",
   noSuchChapter: "该位置没有文章，而其他文件不会被发布",
   outsideFolder: (path, folder) => `${path} 不是 ${folder} 中的文章`,
+  linkNotFollowed: {
+    broken: "没有读取这个符号链接：它指向的位置不存在",
+    outside: "没有读取这个链接的目录：它在项目之外。请在同时包含两者的目录中运行 `git init`",
+    circular: "没有读取这个链接的目录：它指向自己的上级目录",
+  },
+  noSuchEntry: (href, hint) => `文章 ${href} 不存在${hint}`,
+  entryNotRead: (href) => `已略过 ${href}：它不是这个目录中的 Markdown 文件`,
+  notListed: "没有为它生成页面：它不在任何 SUMMARY.md 中",
+  partOf: (path, chapters) => `${path} 只作为 ${chapters.join("、")} 引入的片段读取`,
   notWritten: (page) => `本文链接到的 ${page} 尚不存在。\`steplog html 目录\` 可以生成所有文章`,
   samePage: (one, other) => `${one} 和 ${other} 会生成同一个页面，请重命名其中一个`,
   notOurs: (path) => `${path} 已存在，且不是文章页面。请用 -o 指定其他输出位置`,
@@ -189,6 +224,7 @@ const zh: typeof en = {
     empty: "没有更新：对应的代码块没有收到消息，或没有任何输出",
     encoding: "没有更新：文件不是 UTF-8 编码",
     included: "未更新，因为它引入自另一个文件。请修改那个文件",
+    shared: "没有更新：另一篇文章引入了它。如果它在那篇文章中也不对，请单独检查这个文件",
     notFence: "没有更新：它不是普通的围栏代码块，或文件在此期间被修改了",
     unwritable: "没有更新：输出中含有代码围栏或控制字符",
   },

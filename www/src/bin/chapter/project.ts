@@ -4,6 +4,7 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, extname, join, posix, relative, sep } from "node:path";
 import { unescape } from "node:querystring";
+import { parse as parseToml } from "smol-toml";
 
 import { loadEngine } from "../../engine/node.js";
 import type { Language } from "../../messages/language.js";
@@ -11,7 +12,7 @@ import { UsageError } from "../command.js";
 import { isChapter, readExperiment, readJava } from "../experiment-file.js";
 import { compileText } from "../experiment.js";
 import { CONTENT_TYPES } from "../site-server.js";
-import { chapterMessages } from "./messages.js";
+import { type ChapterMessages, chapterMessages } from "./messages.js";
 
 /** Below a site's root. */
 const STATIC_FOLDERS = ["public", "static", ""];
@@ -41,8 +42,26 @@ const ancestors = (path: string): string[] => (path === dirname(path) ? [path] :
 const localPath = (address: string): string | undefined =>
   /^($|[?#]|\/\/|[\w+.-]+:)/.test(address) ? undefined : unescape(address.replace(/[?#].*/, ""));
 
-const refusal = (why: (say: typeof chapterMessages.en) => string): UsageError =>
+const refusal = (why: (say: ChapterMessages) => string): UsageError =>
   new UsageError((_, language) => why(chapterMessages[language]));
+
+const MDBOOK_FILE = "book.toml";
+
+type Table = Partial<Record<string, unknown>>;
+
+function hiddenLinePrefixesIn(book: string | undefined): Table {
+  if (book === undefined) return {};
+
+  try {
+    const settings: { output?: { html?: { code?: { hidelines?: Table } } } } = parseToml(
+      readExperiment(join(book, MDBOOK_FILE)),
+    );
+    return settings.output?.html?.code?.hidelines ?? {};
+  } catch {
+    // mdBook reports an invalid file itself.
+    return {};
+  }
+}
 
 export class Project {
   /** Every file that the chapter has asked for, also in vain. */
@@ -52,10 +71,12 @@ export class Project {
   /** The chapter's, as the user has written it. */
   readonly #folder: string;
   readonly root: string;
+  /** By language: how a line begins that the project's mdBook hides. */
+  readonly hiddenLinePrefixes: Table;
 
   /** `given` are the paths of the command line. A folder among them can be the project. */
-  constructor(chapter: string, given: string[] = []) {
-    this.#folder = dirname(chapter);
+  constructor(chapterFolder: string, given: string[] = []) {
+    this.#folder = chapterFolder;
     const folder = realpathSync(this.#folder);
     const above = ancestors(folder);
     const nearestWith = (name: string): string | undefined => above.find((it) => existsSync(join(it, name)));
@@ -64,6 +85,12 @@ export class Project {
       nearestWith("package.json") ??
       above.findLast((it) => [".", ...given].some((named) => it === realpathSync(named))) ??
       folder;
+    this.hiddenLinePrefixes = hiddenLinePrefixesIn(nearestWith(MDBOOK_FILE));
+  }
+
+  /** Whether an existing file is inside the project, once symbolic links are resolved. */
+  contains(path: string): boolean {
+    return ancestors(realpathSync(path)).includes(this.root);
   }
 
   /** The file that a `src` names, beside the chapter or among its site's static files. Undefined for a URL. */
@@ -160,9 +187,8 @@ export class Project {
   #checkLocation(path: string): void {
     this.named.add(path);
     if (!existsSync(path)) throw new UsageError((say) => say.unreadable(path, say.noSuchFile));
-    const target = realpathSync(path);
-    if (!ancestors(target).includes(this.root)) throw refusal((say) => say.outsideProject(path, this.root));
+    if (!this.contains(path)) throw refusal((say) => say.outsideProject(path, this.root));
     // A hidden folder is allowed, because sites keep images in .gitbook and .vuepress.
-    if (basename(target).startsWith(".")) throw refusal((say) => say.hiddenFile(path));
+    if (basename(realpathSync(path)).startsWith(".")) throw refusal((say) => say.hiddenFile(path));
   }
 }

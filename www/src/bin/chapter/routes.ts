@@ -10,7 +10,7 @@ import { messageOf } from "../../messages/error-message.js";
 import type { Language } from "../../messages/language.js";
 import type { Reply, Routes } from "../site-server.js";
 import { Book } from "./book.js";
-import { chaptersAt } from "./folder.js";
+import { findMarkdown } from "./folder.js";
 import { hrefFrom, pagePath } from "./page-links.js";
 import { pageHtml } from "./page.js";
 
@@ -51,7 +51,7 @@ export async function chapterRoutes(path: string, language: Language | undefined
   };
   /** Every page lists the titles of a folder's chapters. */
   const versionOf = (used: Iterable<string> = []): string => {
-    const files = [...(existsSync(path) ? chaptersAt(path) : []), ...used];
+    const files = [...(existsSync(path) ? findMarkdown([path]).files : []), ...used];
     const times = files.map((file) => [file, existsSync(file) && statSync(file).mtimeMs]);
     return createHash("sha256").update(times.join()).digest("hex");
   };

@@ -1,15 +1,16 @@
 // A chapter's lines, with the files that it includes in the syntax of VitePress or mdBook. Each line keeps its place.
 
 import { realpathSync } from "node:fs";
+import { dirname } from "node:path";
 
 import { messageOf } from "../../messages/error-message.js";
 import type { Language } from "../../messages/language.js";
 import { isChapter, readJava } from "../experiment-file.js";
-import { chapterMessages } from "./messages.js";
+import { type FrontMatter, readFrontMatter } from "./front-matter.js";
+import { type ChapterMessages, chapterMessages } from "./messages.js";
 import { Project } from "./project.js";
 import { INCLUDE, type Include, parseInclude, selectLines } from "../markdown/includes.js";
 
-const FRONT_MATTER = /^\s*(---|\+\+\+)[ \t]*\n((?:(?:#.*| *)\n)*["']?[\p{L}\w.-]+["']? *[:=][^]*?\n|)\1[ \t]*(?=\n|$)/u;
 /** A few files that each include the next one several times would fill the memory. */
 const INCLUDED_LINES_MAX = 100_000;
 
@@ -24,13 +25,7 @@ export interface Line extends Place {
   text: string;
 }
 
-export interface FrontMatter {
-  format: "yaml" | "toml";
-  text: string;
-}
-
 const withLineFeeds = (text: string): string => text.replace(/\r\n?/g, "\n");
-const frontMatterLines = (text: string): number => FRONT_MATTER.exec(text)?.[0].split("\n").length ?? 0;
 
 export class Source {
   readonly path: string;
@@ -48,17 +43,16 @@ export class Source {
     this.path = path;
     this.language = language;
     const text = withLineFeeds(readJava(path, language));
-    this.project = new Project(path, given);
-    const [, marker, data = ""] = FRONT_MATTER.exec(text) ?? [];
-    this.frontMatter = marker ? { format: marker === "+++" ? "toml" : "yaml", text: data } : undefined;
+    this.project = new Project(dirname(path), given);
+    this.frontMatter = this.#readFrontMatter(text, { line: 1 });
     this.lines = text
       .split("\n")
       .map((text, index) => ({ text, line: index + 1 }))
-      .slice(frontMatterLines(text))
+      .slice(this.frontMatter?.lineCount)
       .flatMap((line) => this.#expand(line, [realpathSync(path)]));
   }
 
-  get say(): typeof chapterMessages.en {
+  get say(): ChapterMessages {
     return chapterMessages[this.language];
   }
 
@@ -93,16 +87,31 @@ export class Source {
     }
   }
 
-  #read(file: string, include: Include, { line }: Place): Line[] {
+  #readFrontMatter(text: string, place: Place): FrontMatter | undefined {
+    const frontMatter = readFrontMatter(text);
+    if (frontMatter !== "unclosed") return frontMatter;
+
+    this.warn(place, this.say.unclosedFrontMatter);
+    return undefined;
+  }
+
+  #read(file: string, include: Include, place: Place): Line[] {
     if (this.#includedLines > INCLUDED_LINES_MAX) throw new Error(this.say.includesTooMuch(INCLUDED_LINES_MAX));
+
     const text = withLineFeeds(this.project.readIncluded(file, this.language)).replace(/\n$/, "");
-    const all = text.split("\n").map((text, index) => ({ text, line, origin: { file, line: index + 1 } }));
+    const placeOf = (line: number): Place => ({ line: place.line, origin: { file, line } });
+    const all = text.split("\n").map((text, index) => ({ text, ...placeOf(index + 1) }));
+
     const dropsFrontMatter = include.syntax === "comment" && isChapter(file) && !include.range;
-    const lines = selectLines(all.slice(dropsFrontMatter ? frontMatterLines(text) : 0), include);
-    if (lines === "noRegion") throw new Error(this.say.noRegion(file, include.region));
-    if (lines === "noLines") throw new Error(this.say.noLines(file));
-    this.#includedLines += lines.length + 1;
-    return lines;
+    const frontMatter = dropsFrontMatter ? this.#readFrontMatter(text, placeOf(1)) : undefined;
+
+    const selection = selectLines(all.slice(frontMatter?.lineCount), include);
+    if (selection === "noLines") throw new Error(this.say.noLines(file));
+    if (typeof selection === "string") throw new Error(this.say[selection](file, include.region));
+    if (selection.isRepeated) this.warn(place, this.say.repeatedRegion(file, include.region));
+
+    this.#includedLines += selection.lines.length + 1;
+    return selection.lines;
   }
 
   /** Both generators replace an include wherever it is, also in code. `open` are the parts that are being included. */

@@ -1,9 +1,10 @@
 // `steplog check --update`: rewrites lines of marked output, and leaves every other byte of the file as it is.
 
 import { isUtf8 } from "node:buffer";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { diffArrays } from "diff";
 
+import { replaceFile } from "../../files/replace-file.js";
 import { printable } from "../output.js";
 import { FENCE } from "../markdown/fences.js";
 import { INCLUDE } from "../markdown/includes.js";
@@ -44,7 +45,7 @@ function rewrite(lines: string[], { line, written, revised }: Update): string[] 
 }
 
 /** `updates` are in the order of the file. Returns why each was not made. */
-export function updateFile(path: string, updates: Update[]): (Refusal | undefined)[] {
+export async function updateFile(path: string, updates: Update[]): Promise<(Refusal | undefined)[]> {
   const bytes = readFileSync(path);
   if (!isUtf8(bytes)) return updates.map(() => "encoding");
   let lines = bytes.toString().split(/(?<=\n|\r(?!\n))/);
@@ -54,6 +55,6 @@ export function updateFile(path: string, updates: Update[]): (Refusal | undefine
     lines = result;
     return undefined;
   });
-  if (refusals.includes(undefined)) writeFileSync(path, lines.join(""));
+  if (refusals.includes(undefined)) await replaceFile(path, lines.join(""));
   return refusals.reverse();
 }

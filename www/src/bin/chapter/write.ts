@@ -44,7 +44,7 @@ export async function writeChapter(
   for (const missing of [...linked].filter((other) => !existsSync(other)))
     printWarning(`${path}: ${chapterMessages[language ?? "en"].notWritten(missing)}`, language ?? "en");
   const file = await singleFile(readPackagedSite, pageHtml(page, await iconLink()));
-  writeOutput(output, Buffer.from(await file.arrayBuffer()), language ?? "en");
+  await writeOutput(output, Buffer.from(await file.arrayBuffer()), language ?? "en");
 }
 
 /** Writes nothing unless every page can be made, and replaces only its own files. */
@@ -65,9 +65,9 @@ export async function writeFolder(folder: string, output: string, language: Lang
   for (const { path } of book.chapters) pages.set(addressOf(path), await book.chapterPage(path, addressOf));
   if (!book.home) pages.set(INDEX, book.listPage(addressOf));
   const icon = await iconLink();
-  writeOutput(join(output, SCRIPT), `// ${GENERATOR}\n${await sharedScript(readPackagedSite)}`, language ?? "en");
+  await writeOutput(join(output, SCRIPT), `// ${GENERATOR}\n${await sharedScript(readPackagedSite)}`, language ?? "en");
   for (const [address, page] of pages)
-    writeOutput(
+    await writeOutput(
       join(output, address),
       pageHtml(page, `${icon}\n<script defer src="${hrefFrom(address, SCRIPT)}"></script>`),
       language ?? "en",

@@ -1,12 +1,14 @@
-// Renders code blocks: fences, VitePress' `<<<`, their titles and tabs, and the marks of their lines.
+// Renders code blocks: fences, VitePress' `<<<`, and their titles and tabs.
 
+import { existsSync } from "node:fs";
 import { basename } from "node:path";
 import type { MarkdownIt, Token } from "markdown-it";
 
 import { escape, escapeAttribute } from "../../basics/escape-html.js";
-import { dedent, isUnifiedDiff } from "../../dom/code-block.js";
+import { dedent } from "../../dom/code-block.js";
 import type { Line, Place, Source } from "../chapter/source.js";
 import { parseSnippet } from "./includes.js";
+import { type MarkedLine, languageOf, markLines } from "./line-marks.js";
 import { asHtml, lineBreaks, pushBlock, textAt } from "./tokens.js";
 
 /** Returns HTML in which no element spans two lines. */
@@ -14,55 +16,18 @@ export type Highlight = (code: string, language: string) => string;
 /** The place of each line that a code block shows, by the `data-line` of its `<pre>`. */
 export type CodePlaces = Map<number, Place[]>;
 
-/** Shiki's, such as `[!code --]`, or `[!code focus:3]` for three lines. */
-const NOTATION = / ?\[!code (--|\+\+|highlight|hl|focus|error|warning|word:[^\]:]+)(?::(\d+))?\]/g;
-const EMPTY_COMMENT = /(?<!\s)\s*(\/\/|#|(?<!\S)(--|;|REM)|\/\*\s*\*\/|<!--\s*-->)\s*$/;
 /** Other generators' ways to fill a block from a file. */
 const FOREIGN_INCLUDE =
   /\{\{\s*#(rustdoc_include|playground)\b.*|^\s*-+8<-+.*|\{[{%][<%-]?\s*(include|readfile)(_\w+)? .*[%>]\}+/;
 const DRAWN = /^(mermaid|plantuml|puml)$/;
 
-/** `element` goes around it. */
-type MarkedLine = Line & { element?: string | undefined };
-
-function languageOf(info: string): string {
-  const language = /^(?:\{\s*\.)?([\w+#-]+)/.exec(info)?.[1]?.toLowerCase().replace(/-vue$/, "") ?? "";
-  const changed = language === "diff" && /\blang="(\w+)"/.exec(info)?.[1];
-  return changed ? `diff-${changed}` : language;
-}
-
-/** By `{1,3-5}`, `del={2}` or `ins={3}` after the fence. */
-function elementByNumber(info: string, number: number): string | undefined {
-  for (const [, element = "mark", ranges = ""] of info.matchAll(/(?:(del|ins)=|(?<!=))\{([\d, -]+)\}/g))
-    for (const range of ranges.split(",")) {
-      const [first = 0, last = first] = range.split("-").map(Number);
-      if (first <= number && number <= last) return element;
-    }
-  return undefined;
-}
-
-/** Removes the notation. On a line of its own, it marks what follows. */
-function markLines(lines: Line[], info: string): MarkedLine[] {
-  const isDiff = isUnifiedDiff(lines.map(({ text }) => text).join("\n"), languageOf(info) || "text");
-  const remaining = { del: 0, ins: 0, mark: 0 };
-  return lines.flatMap((line, index) => {
-    const marks = [...line.text.matchAll(NOTATION)];
-    const text = marks.length > 0 ? line.text.replace(NOTATION, "").replace(EMPTY_COMMENT, "") : line.text;
-    for (const [, kind = "", count = 1] of marks)
-      if (!kind.startsWith("word:")) remaining[kind === "--" ? "del" : kind === "++" ? "ins" : "mark"] = Number(count);
-    if (marks.length > 0 && text.trim() === "") return [];
-    if (isDiff && /^[-+]/.test(text)) remaining[text.startsWith("-") ? "del" : "ins"] = 1;
-    const [element] = (["del", "ins", "mark"] as const).filter((name) => remaining[name]-- > 0);
-    return { ...line, text, element: element ?? elementByNumber(info, index + 1) };
-  });
-}
-
 function codeHtml(lines: MarkedLine[], language: string, highlight: Highlight): string {
   const coloured = highlight(lines.map(({ text }) => text).join("\n"), language.replace(/^diff-/, "")).split("\n");
-  const marked = lines.map(({ element }, index) =>
-    element ? `<${element}>${coloured[index]}</${element}>` : coloured[index],
-  );
-  return `<code${language && ` class="language-${escapeAttribute(language)}"`}>${marked.join("\n")}\n</code>`;
+  const marked = lines.map(({ element, isHidden }, index) => {
+    const html = element ? `<${element}>${coloured[index]}</${element}>` : coloured[index];
+    return isHidden ? `<span hidden>${html}\n</span>` : `${html}\n`;
+  });
+  return `<code${language && ` class="language-${escapeAttribute(language)}"`}>${marked.join("") || "\n"}</code>`;
 }
 
 function warnOfUnread(lines: Line[], info: string, place: Place, source: Source): void {
@@ -81,7 +46,7 @@ function warnOfUnread(lines: Line[], info: string, place: Place, source: Source)
 export function code(markdown: MarkdownIt, source: Source, highlight: Highlight, places: CodePlaces): void {
   const snippets = new Map<Token, { lines: Line[]; name: string }>();
   markdown.block.ruler.before("fence", "snippet", (state, start) => {
-    const snippet = parseSnippet(textAt(state, start));
+    const snippet = parseSnippet(textAt(state, start), (path) => existsSync(source.project.findIncluded(path)));
     const included = snippet && source.snippet(snippet.include, source.placeOf(start));
     if (!included) return false;
     const texts = dedent(included.map(({ text }) => `\n${text}`).join("")).split("\n");
@@ -106,7 +71,7 @@ export function code(markdown: MarkdownIt, source: Source, highlight: Highlight,
       else if (token.level === group?.level) group = undefined;
       if (!/^(fence|code_block|snippet)$/.test(token.type)) continue;
       const snippet = snippets.get(token);
-      const lines = markLines(snippet?.lines ?? linesOf(token, start), info);
+      const lines = markLines(snippet?.lines ?? linesOf(token, start), info, source);
       const language = languageOf(info);
       warnOfUnread(lines, info, source.placeOf(start), source);
       places.set(start, lines);

@@ -46,7 +46,7 @@ export function containers(markdown: MarkdownIt, source: Source): void {
       if (token.type === CLOSE) asHtml(token, ends.pop() ?? "");
       if (token.type !== OPEN) continue;
       const [, name = "", bracketed, plain, open] =
-        /^([\w-]*)(?:\[(.*)\]|\s*(.*?))\s*(\{open\})?$/.exec(token.info.trim()) ?? [];
+        /^([\w-]*)(?:\[(.*)\]|\s*(.*?))(?<!\s)\s*(\{open\})?$/.exec(token.info.trim()) ?? [];
       const kind = name.toLowerCase();
       const line = token.map?.[0] ?? 0;
       const title = markdown.renderInline(bracketed || plain || name.toUpperCase(), { line });

@@ -8,6 +8,9 @@ import { CODE_INDENT, indentOf, lineBreaks, readIndented, textAt } from "./token
 /** Also in a list or a quotation. */
 export const FENCE = /^(?<indent>(?:[\s>]|[-+*] |\d+[.)] )*)(?<fence>`{3,}|~{3,})(?<info>[^`]*)$/;
 
+/** What a paste from a web page or an input method adds, and an editor does not show. Markdown does not take it for a space. */
+const INVISIBLE = /(?! )[\p{Cf}\p{Zs}]/gu;
+
 /** A fence with a language closes nothing. */
 function opens(line: string, marker = ""): boolean {
   const { fence, info = "" } = FENCE.exec(line)?.groups ?? {};
@@ -33,7 +36,25 @@ function checkFences({ type, content, markup, map }: Token, source: Source): voi
   }
 }
 
+/** Only a character in or beside the fence and its language counts. A title after those may have any. */
+function warnOfInvisible(source: Source): void {
+  for (const line of source.lines) {
+    const [first] = line.text.matchAll(INVISIBLE);
+    if (!first) continue;
+
+    const visible = line.text.replace(INVISIBLE, "");
+    const { indent = "", fence, info = "" } = FENCE.exec(visible)?.groups ?? {};
+    const markup = fence ? indent + fence + /^\s*[\w-]*/.exec(info)?.[0] : /^\s*<<</.exec(visible)?.[0];
+    if (markup === undefined || first.index > markup.length) continue;
+
+    const codePoint = first[0].codePointAt(0) ?? 0;
+    source.warn(line, source.say.invisibleInFence(`U+${codePoint.toString(16).toUpperCase().padStart(4, "0")}`));
+  }
+}
+
 export function fences(markdown: MarkdownIt, source: Source): void {
+  warnOfInvisible(source);
+
   // Hexo and MkDocs read a fence at any indentation.
   markdown.block.ruler.before("code", "indented_fence", (state, start, end) => {
     for (let line = start; line < end && (state.isEmpty(line) || indentOf(state, line) >= CODE_INDENT); line++)

@@ -6,7 +6,7 @@ import createMarkdown, { type MarkdownIt, type Token } from "markdown-it";
 import { escape, escapeAttribute } from "../../basics/escape-html.js";
 import { asHtml, htmlToken } from "./tokens.js";
 
-const OWN_ID = /\s*\{:?\s*#([^\s}]+)[^}]*\}$/;
+const OWN_ID = /(?<!\s)\s*\{:?\s*#([^\s}]+)[^}]*\}$/;
 const CONTENTS = /^(\[\[_?toc_?\]\]|@?\[toc\])$/i;
 
 interface Heading {

@@ -3,15 +3,12 @@
 import { extname } from "node:path";
 
 import { sectionAt } from "./headings.js";
+import { type TextLine, anchorNamed, regionMarker, regionsNamed } from "./regions.js";
 
 /** VitePress' comment, or mdBook's helper, which a backslash escapes. */
 export const INCLUDE = /(<!--\s*@include:.*?-->|\\?\{\{\s*#include\s[^}]*\}\})/;
 /** VitePress' `<<< path#region{highlighted lines and language} [title]`. */
-const SNIPPET = /^<<<\s*([^<\s].*?)(?:#([^\s{[/]+))?\s*(?:\{([\d,-]*)\s*([\w#+-]*)[^}]*\})?\s*(\[.*\])?\s*$/;
-
-const REGION =
-  /^\s*(?:\/\/|\/\*|<!--|--|::|#pragma|#|REM)\s*#?(?<end>end ?)?region\b\s*(?<name>\S*?)\s*(?:\*\/|-->)?\s*$/i;
-const ANCHOR = /ANCHOR(?<end>_END)?:\s*(?<name>[\p{L}\w-]+?)(?:-->|(?![\p{L}\w-]))/u;
+const SNIPPET = /^<<<\s*([^<\s].*?)(?<!\s)(?:#([^\s{[/]+))?(?:\s*\{([\d,-]*)\s*([\w#+-]*)[^}]*\})?(?:\s*(\[.*\]))?\s*$/;
 
 export interface Include {
   syntax: "comment" | "snippet" | "mdBook";
@@ -27,49 +24,69 @@ const rangeOf = (first: string | undefined, last: string | undefined): Pick<Incl
 
 /** `directive` matches `INCLUDE`. */
 export function parseInclude(directive: string): Include {
-  const comment = /^<!--\s*@include:\s*(.*?)(?:#([^\s{/]+?))?(?:\{(\d*),(\d*)\})?\s*-->$/.exec(directive);
+  const comment = /^<!--\s*@include:\s*(.*?)(?:#([^\s{/]+?))?(?:\{(\d*),(\d*)\})?(?<!\s)\s*-->$/.exec(directive);
   if (comment) {
     const [, path = "", region = "", first, last] = comment;
     return { syntax: "comment", path, region, ...rangeOf(first, last) };
   }
   const [, path = "", first, last = first, region = ""] =
-    /#include\s+([^:]*?)(?::(\d*)(?::(\d*))?|:(.*?))?\s*\}\}$/.exec(directive) ?? [];
+    /#include\s+([^:]*?)(?::(\d*)(?::(\d*))?|:(.*?))?(?<!\s)\s*\}\}$/.exec(directive) ?? [];
   return { syntax: "mdBook", path, region, ...rangeOf(first, last) };
 }
 
 /** `info` is what would follow a fence around the same code. */
-export function parseSnippet(line: string): { include: Include; info: string } | undefined {
+export function parseSnippet(
+  line: string,
+  isFile: (path: string) => boolean,
+): { include: Include; info: string } | undefined {
   const [, path, region = "", highlighted = "", language, title = ""] = SNIPPET.exec(line) ?? [];
+  if (!path) return undefined;
+
   // Prose can begin with these signs too, as in `<<< Back`.
-  if (!path || !/^[@.]*\/|\.\w+$/.test(path)) return undefined;
+  const isSnippet = Boolean(language) || /^\S*\/|\.\w+$/.test(path) || isFile(path);
+  if (!isSnippet) return undefined;
+
   const info = `${language || extname(path).slice(1)} {${highlighted}} ${title}`;
   return { include: { syntax: "snippet", path, region }, info };
 }
 
-/** Every region with this name, without the markers of those inside it. An end without a name closes the innermost. */
-function regionOf<Line extends { text: string }>(lines: Line[], marker: RegExp, wanted: string): Line[] | undefined {
-  const open: string[] = [];
-  let selected: Line[] | undefined;
-  for (const line of lines) {
-    const { end, name } = marker.exec(line.text)?.groups ?? {};
-    if (name === wanted && !end) selected ??= [];
-    if (name === undefined) {
-      if (open.includes(wanted)) selected?.push(line);
-    } else if (!end) open.push(name);
-    else if (!name) open.pop();
-    else if (open.includes(name)) open.splice(open.lastIndexOf(name), 1);
-  }
-  return selected;
+interface Selection<Line> {
+  lines: Line[];
+  /** Several regions have the name. VitePress 1 includes the first of them, and later versions all. */
+  isRepeated?: boolean;
 }
 
-export function selectLines<Line extends { text: string }>(
+function selectRegion<Line extends TextLine>(
   all: Line[],
-  { syntax, region, range }: Include,
-): Line[] | "noRegion" | "noLines" {
-  const marked = region ? regionOf(all, syntax === "mdBook" ? ANCHOR : REGION, region) : all;
-  const lines = marked ?? (syntax === "comment" ? sectionAt(all, region) : undefined);
-  if (!lines) return "noRegion";
-  if (!range) return lines;
-  const selected = lines.slice(range[0] - 1, range[1]);
-  return selected.length > 0 ? selected : "noLines";
+  { syntax, region: name }: Include,
+): Selection<Line> | "noRegion" | "unclosedRegion" {
+  if (syntax === "mdBook") {
+    const lines = anchorNamed(all, name);
+    return lines ? { lines } : "noRegion";
+  }
+
+  const regions = regionsNamed(all, name);
+  if (regions === "unclosedRegion" || regions.length === 0) {
+    const lines = syntax === "comment" ? sectionAt(all, name) : undefined;
+    if (lines) return { lines };
+    return regions === "unclosedRegion" ? regions : "noRegion";
+  }
+
+  // Only a snippet leaves out the markers of the regions inside it.
+  const lines = regions.flatMap(({ lines, style }) =>
+    syntax === "snippet" ? lines.filter(({ text }) => regionMarker(text)?.style !== style) : lines,
+  );
+  return { lines, isRepeated: regions.length > 1 };
+}
+
+export function selectLines<Line extends TextLine>(
+  all: Line[],
+  include: Include,
+): Selection<Line> | "noRegion" | "unclosedRegion" | "noLines" {
+  const selection = include.region ? selectRegion(all, include) : { lines: all };
+  if (typeof selection === "string" || !include.range) return selection;
+
+  const [first, last] = include.range;
+  const lines = selection.lines.slice(first - 1, last);
+  return lines.length > 0 ? { ...selection, lines } : "noLines";
 }

@@ -24,7 +24,7 @@ const FOREIGN = new RegExp(
     // Wiki links, and a footnote without its text
     /!?\[\[(?!_?toc_?\]|\d)[^[\]]+\]\]|\[\^\d+\]/,
     // Other generators' includes, tabs and boxes
-    /^(-+8<-+|:::|!!! |\/\/\/ \w|@tab |@import |@@\w|<<< *[@.]|\[!include).*|^@$/,
+    /^(-+8<-+|:::|!!! |\/\/\/ \w|@tab |@import |@@\w|<<< *(@|\S*[./])|\[!include).*|^@$/,
   ]
     .map(({ source }) => source)
     .join("|"),

@@ -4,6 +4,9 @@ const en = {
   noBinary: (file: string) =>
     "--real needs the package with the native broker, in the same version as this one.\n" +
     `Download ${file} from this version's release, and add it with \`npm install ./${file}\`.`,
+  commaInTemporaryFolder: (path: string) =>
+    `--real keeps the brokers' files in the temporary folder, ${path}, but log.dirs cannot have a path with a comma.\n` +
+    "Name another folder in the environment variable TMPDIR, or TEMP on Windows.",
   running: (path: string) => `Running ${path} on native brokers, in real time…`,
   cannotRun: (reason: string) => `It cannot run for real. ${reason}`,
   lesson:
@@ -23,6 +26,8 @@ export type RealMessages = typeof en;
 const zh: RealMessages = {
   noBinary: (file) =>
     `--real 需要包含原生 broker 的 npm 包，且版本与当前包相同。\n请从本版本的发布页下载 ${file}，再执行 \`npm install ./${file}\`。`,
+  commaInTemporaryFolder: (path) =>
+    `--real 把 broker 的文件保存在临时目录 ${path} 中，但 log.dirs 的路径不能含有逗号。\n请用环境变量 TMPDIR（Windows 上是 TEMP）指定其他目录。`,
   running: (path) => `正在原生 broker 上按真实时间运行 ${path}…`,
   cannotRun: (reason) => `无法真实运行。${reason}`,
   lesson: '它运行在实验某一步的集群副本上，只有模拟器能提供这样的副本。带 mode="playground" 的实验可以真实运行。',

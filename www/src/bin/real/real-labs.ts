@@ -1,6 +1,6 @@
 // The host of `steplog check --real`: a chapter's labs on native processes. It refuses a lab that they cannot run.
 
-import { constants } from "node:os";
+import { constants, tmpdir } from "node:os";
 
 import type { Message, Session } from "../../../pkg/steplog.js";
 import type { Job } from "../../chapter/job.js";
@@ -8,13 +8,20 @@ import type { Lab } from "../../chapter/labs.js";
 import { type Host, type Opened, type Result, outcomeOf } from "../../chapter/runner.js";
 import { LocalizedError } from "../../messages/error-message.js";
 import type { Language } from "../../messages/language.js";
-import { UnsupportedError } from "../command.js";
+import { UnsupportedError, UsageError } from "../command.js";
 import { onStopSignals } from "../interrupted.js";
 import { NATIVE_PACKAGE, nativeBinary, ownVersion } from "../native.js";
 import { type RealMessages, realMessages } from "./messages.js";
 import { RealRun, type RunOwner } from "./real-run.js";
 
-export function requireBinary(): string {
+/** Throws if this machine cannot run a chapter for real. */
+export function checkRequirements(): void {
+  requireBinary();
+  if (tmpdir().includes(","))
+    throw new UsageError((_, language) => realMessages[language].commaInTemporaryFolder(tmpdir()));
+}
+
+function requireBinary(): string {
   const binary = nativeBinary();
   if (binary) return binary;
   throw new UnsupportedError((_, language) => realMessages[language].noBinary(`${NATIVE_PACKAGE}-${ownVersion()}.tgz`));

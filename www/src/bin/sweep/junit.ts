@@ -1,9 +1,9 @@
 // A sweep's result as JUnit XML, with one test case for each run.
 
-import { lstatSync, mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { lstatSync, readFileSync, rmSync, statSync, truncateSync } from "node:fs";
 
 import { escapeAttribute } from "../../basics/escape-html.js";
+import { replaceFile } from "../../files/replace-file.js";
 import { messageOf } from "../../messages/error-message.js";
 import { UsageError } from "../command.js";
 import { type RunResult, describe, headingOf } from "./result.js";
@@ -13,28 +13,26 @@ const JUNIT_START = /^\s*(<\?xml[^>]*>\s*)?<testsuites?\b/;
 
 /** A CI server would publish an earlier result. Any other file stays, because the command line may be mistyped. */
 export function discardJunit(path: string): void {
-  withUsageError(path, () => {
+  try {
     if (!statSync(path, { throwIfNoEntry: false })?.isFile() || !JUNIT_START.test(readFileSync(path, "utf8"))) return;
     if (lstatSync(path).isSymbolicLink()) truncateSync(path);
     else rmSync(path);
-  });
+  } catch (cause) {
+    throw junitError(path, cause);
+  }
 }
 
 /** `sweepName` is part of each case's name, because a CI server merges cases of the same name. */
-export function saveJunit(path: string, summary: Summary, sweepName: string): void {
-  withUsageError(path, () => {
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, junitXml(summary, sweepName));
-  });
-}
-
-function withUsageError(path: string, change: () => void): void {
+export async function saveJunit(path: string, summary: Summary, sweepName: string): Promise<void> {
   try {
-    change();
+    await replaceFile(path, junitXml(summary, sweepName));
   } catch (cause) {
-    throw new UsageError(`--junit ${path}: ${messageOf(cause)}`, { cause });
+    throw junitError(path, cause);
   }
 }
+
+const junitError = (path: string, cause: unknown): UsageError =>
+  new UsageError(`--junit ${path}: ${messageOf(cause)}`, { cause });
 
 /** XML cannot express these characters at all. */
 const text = (value: string): string =>

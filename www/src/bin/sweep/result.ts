@@ -1,11 +1,11 @@
 // What a sweep prints and saves about one run.
 
-import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 
 import { copyRecording } from "../../cluster/recording.js";
 import type { Finding } from "../../cluster/types.js";
+import { replaceFile } from "../../files/replace-file.js";
 import { messageOf } from "../../messages/error-message.js";
 import { counted } from "../../messages/plural.js";
 import { saveReport } from "../../report/save.js";
@@ -108,7 +108,7 @@ async function save({ directory }: Sweep, note: RunNote, { cluster, command, che
   const path = join(directory, words.join("-").toLowerCase());
   try {
     await saveReport(`${path}.html`, { ...copyRecording(cluster.loop.engine), findings: note.findings, note }, "en");
-    await writeFile(`${path}.log`, check ? `${command.output}\n--- check ---\n${check.output}` : command.output);
+    await replaceFile(`${path}.log`, check ? `${command.output}\n--- check ---\n${check.output}` : command.output);
   } catch (cause) {
     throw new UsageError(`--reports ${directory}: ${messageOf(cause)}`, { cause });
   }

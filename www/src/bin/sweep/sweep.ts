@@ -48,7 +48,7 @@ Without --check, a run fails if the command does, or if the fault causes a findi
     try {
       const summary = await runSweep({ ...options, signal: stop.signal }, json ? console.error : console.log);
       if (json) console.log(JSON.stringify(summary, null, 2));
-      if (junit !== undefined) saveJunit(junit, summary, nameOf(options.command, args, junit));
+      if (junit !== undefined) await saveJunit(junit, summary, nameOf(options.command, args, junit));
       return summary.passed ? 0 : 1;
     } catch (error) {
       if (!stop.signal.aborted) throw error;

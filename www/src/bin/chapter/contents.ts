@@ -1,0 +1,96 @@
+// Reads the chapters that a command line names, for `check`, `html` and `lab`. It names each file that it leaves out.
+
+import { existsSync } from "node:fs";
+import { basename, dirname, relative, resolve } from "node:path";
+import { unescape } from "node:querystring";
+
+import type { Language } from "../../messages/language.js";
+import { UsageError, didYouMean } from "../command.js";
+import { commandMessages } from "../messages.js";
+import { printable } from "../output.js";
+import { findMarkdown } from "./folder.js";
+import { MarkdownFile, type MarkdownTag, printWarning } from "./markdown.js";
+import { chapterMessages } from "./messages.js";
+import { chaptersWithAllOf } from "./parts.js";
+
+export interface Contents {
+  /** By path, without the parts that they include. */
+  chapters: MarkdownFile[];
+  /** The chapters that the SUMMARY.md files list, in their order. Undefined if there is no such file. */
+  listed: MarkdownFile[] | undefined;
+}
+
+export const isSummary = ({ path }: MarkdownFile): boolean => basename(path) === "SUMMARY.md";
+
+const linksOf = ({ tags }: MarkdownFile): MarkdownTag[] => tags.filter(({ localName }) => localName === "a");
+
+/** Throws if an entry of a SUMMARY.md names no file. */
+export function readContents(given: string[], language: Language): Contents {
+  const { files: paths, leftOut } = findMarkdown(given);
+  for (const { path, reason } of leftOut)
+    printWarning(`${path}: ${chapterMessages[language].linkNotFollowed[reason]}`, language);
+
+  const files = paths.map((path) => new MarkdownFile(path, language, given));
+
+  // One that is named on the command line may come without its chapters.
+  const summaries = files.filter((file) => isSummary(file) && !given.includes(file.path));
+  const listed = new Set(summaries.flatMap((summary) => entriesOf(summary, files)));
+
+  return { chapters: withoutParts(files), listed: summaries.length > 0 ? [...listed] : undefined };
+}
+
+/** The files that a SUMMARY.md lists. */
+function entriesOf(summary: MarkdownFile, files: MarkdownFile[]): MarkdownFile[] {
+  const { project, source } = summary;
+  const { say, language } = source;
+  const entries: MarkdownFile[] = [];
+  const mistakes: string[] = [];
+
+  for (const link of linksOf(summary)) {
+    const href = link.getAttribute("href") ?? "";
+    const target = project.find(href);
+    if (target === undefined) continue;
+
+    const chapter = chapterAt(href, summary);
+    const entry = files.find(({ path }) => resolve(path) === chapter);
+    if (entry) entries.push(entry);
+    else if (chapter || existsSync(target))
+      printWarning(source.describe(link.place, say.entryNotRead(unescape(href))), language);
+    else {
+      const names = files.map(({ path }) => relative(dirname(summary.path), path));
+      const hint = didYouMean(unescape(href), names, commandMessages[language]);
+      mistakes.push(source.describe(link.place, say.noSuchEntry(unescape(href), hint)));
+    }
+  }
+
+  if (mistakes.length > 0) throw new UsageError(printable(mistakes.join("\n")));
+  return entries;
+}
+
+/** The absolute path of the chapter that a link names, if any. */
+function chapterAt(href: string, { project }: MarkdownFile): string | undefined {
+  try {
+    const path = project.findChapter(href);
+    return path && resolve(path);
+  } catch {
+    return undefined;
+  }
+}
+
+/** A file to which a link leads stays a chapter, because readers can open it. */
+function withoutParts(files: MarkdownFile[]): MarkdownFile[] {
+  const linked = new Set(
+    files.flatMap((file) => linksOf(file).map((link) => chapterAt(link.getAttribute("href") ?? "", file))),
+  );
+
+  let chapters = files;
+  for (const file of files) {
+    const includers = chaptersWithAllOf(file, chapters);
+    if (includers.length === 0 || linked.has(resolve(file.path))) continue;
+
+    chapters = chapters.filter((chapter) => chapter !== file);
+    const names = includers.map(({ path }) => path);
+    console.error(printable(file.source.say.partOf(file.path, names)));
+  }
+  return chapters;
+}

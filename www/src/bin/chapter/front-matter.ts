@@ -1,0 +1,49 @@
+// The YAML or TOML at the top of a Markdown file.
+
+import { parse as parseToml } from "smol-toml";
+import { parseDocument } from "yaml";
+
+const FRONT_MATTER = /^\s*(---|\+\+\+)[ \t]*\n((?:(?:#.*| *)\n)*["']?[\p{L}\w.-]+["']? *[:=][^]*?\n|)\1[ \t]*(?=\n|$)/u;
+/** A code fence, a tag or an include. */
+const BLOCK = String.raw`(?:${"```"}|~~~|<|\{\{[ \t]*#include)`;
+const BLOCK_AT_MARGIN = new RegExp(`^${BLOCK}`, "m");
+const BLOCK_IN_ANY_COLUMN = new RegExp(String.raw`^(?:[ \t>*+-]|\d+[.)] )*${BLOCK}`, "m");
+
+export interface FrontMatter {
+  /** With its two markers. */
+  lineCount: number;
+  title: string | undefined;
+  isValid: boolean;
+}
+
+type Data = Omit<FrontMatter, "lineCount">;
+
+const asTitle = (value: unknown): string | undefined => (typeof value === "string" && value ? value : undefined);
+
+function readYaml(text: string): Data {
+  // In this schema, a title such as `3.10` stays a string.
+  const document = parseDocument(text, { schema: "failsafe" });
+  return { title: asTitle(document.get("title")), isValid: document.errors.length === 0 };
+}
+
+function readToml(text: string): Data {
+  try {
+    return { title: asTitle(parseToml(text)["title"]), isValid: true };
+  } catch {
+    return { title: undefined, isValid: false };
+  }
+}
+
+/** Front matter that lacks its end would reach to the next horizontal rule, and hide the code blocks above that. */
+export function readFrontMatter(markdown: string): FrontMatter | "unclosed" | undefined {
+  const [whole, marker, text = ""] = FRONT_MATTER.exec(markdown) ?? [];
+  if (whole === undefined) return undefined;
+
+  const data = marker === "+++" ? readToml(text) : readYaml(text);
+
+  // A valid value, such as a description, may quote an indented block.
+  const block = data.isValid ? BLOCK_AT_MARGIN : BLOCK_IN_ANY_COLUMN;
+  if (block.test(text)) return "unclosed";
+
+  return { ...data, lineCount: whole.split("\n").length };
+}

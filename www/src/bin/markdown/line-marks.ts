@@ -1,0 +1,82 @@
+// The notations with which site generators mark or hide a code block's lines. A reader does not see them, so they do not run.
+
+import { isUnifiedDiff } from "../../dom/code-block.js";
+import type { Line, Source } from "../chapter/source.js";
+
+/** Shiki's, such as `[!code --]`, or `[!code focus:3]` for three lines. */
+const NOTATION = / ?\[!code (--|\+\+|highlight|hl|focus|error|warning|word:[^\]:]+)(?::(\d+))?\]/g;
+const EMPTY_COMMENT = /(?<!\s)\s*(\/\/|#|(?<!\S)(--|;|REM)|\/\*\s*\*\/|<!--\s*-->)\s*$/;
+/** Docusaurus' comments, each on a line of its own. */
+const MAGIC_COMMENT = /^[ \t]*(?:\/\/|#|--|\/\*|<!--)[ \t]*highlight-(next-line|start|end)\s*(?:(?:\*\/|-->)\s*)?$/;
+/** Docusaurus leaves those comments in a block that numbers its highlighted lines. */
+const LINE_NUMBERS = /\{[\d,-]+\}/;
+
+export interface MarkedLine extends Line {
+  /** The name of the element that goes around it. */
+  element?: string | undefined;
+  /** It runs, but is not shown. */
+  isHidden?: boolean;
+}
+
+/** `info` is the text after the opening fence. */
+export function languageOf(info: string): string {
+  const language = /^(?:\{\s*\.)?([\w+#-]+)/.exec(info)?.[1]?.toLowerCase().replace(/-vue$/, "") ?? "";
+  const changed = language === "diff" && /\blang="(\w+)"/.exec(info)?.[1];
+  return changed ? `diff-${changed}` : language;
+}
+
+export function markLines(lines: Line[], info: string, { project }: Source): MarkedLine[] {
+  let marked = readNotation(lines, info);
+  if (!LINE_NUMBERS.test(info)) marked = readMagicComments(marked);
+
+  const prefix = /\bhidelines=([^\s,]+)/.exec(info)?.[1] ?? project.hiddenLinePrefixes[languageOf(info)];
+  return typeof prefix === "string" ? marked.map((line) => hideByPrefix(line, prefix)) : marked;
+}
+
+/** By `{1,3-5}`, `del={2}` or `ins={3}` after the fence. */
+function elementByNumber(info: string, number: number): string | undefined {
+  for (const [, element = "mark", ranges = ""] of info.matchAll(/(?:(del|ins)=|(?<!=))\{([\d, -]+)\}/g))
+    for (const range of ranges.split(",")) {
+      const [first = 0, last = first] = range.split("-").map(Number);
+      if (first <= number && number <= last) return element;
+    }
+  return undefined;
+}
+
+/** Removes the notation. On a line of its own, it marks what follows. */
+function readNotation(lines: Line[], info: string): MarkedLine[] {
+  const isDiff = isUnifiedDiff(lines.map(({ text }) => text).join("\n"), languageOf(info) || "text");
+  const remaining = { del: 0, ins: 0, mark: 0 };
+  return lines.flatMap((line, index) => {
+    const marks = [...line.text.matchAll(NOTATION)];
+    const text = marks.length > 0 ? line.text.replace(NOTATION, "").replace(EMPTY_COMMENT, "") : line.text;
+    for (const [, kind = "", count = 1] of marks)
+      if (!kind.startsWith("word:")) remaining[kind === "--" ? "del" : kind === "++" ? "ins" : "mark"] = Number(count);
+    if (marks.length > 0 && text.trim() === "") return [];
+    if (isDiff && /^[-+]/.test(text)) remaining[text.startsWith("-") ? "del" : "ins"] = 1;
+    const [element] = (["del", "ins", "mark"] as const).filter((name) => remaining[name]-- > 0);
+    return { ...line, text, element: element ?? elementByNumber(info, index + 1) };
+  });
+}
+
+function readMagicComments(lines: MarkedLine[]): MarkedLine[] {
+  const kept: MarkedLine[] = [];
+  let linesToMark = 0;
+  for (const line of lines) {
+    const directive = MAGIC_COMMENT.exec(line.text)?.[1];
+    if (directive === "start") linesToMark = Infinity;
+    else if (directive === "end") linesToMark = 0;
+    else if (directive === "next-line") linesToMark = Math.max(linesToMark, 1);
+    else if (linesToMark > 0) {
+      linesToMark--;
+      kept.push({ ...line, element: line.element ?? "mark" });
+    } else kept.push(line);
+  }
+  return kept;
+}
+
+/** As mdBook does. */
+function hideByPrefix(line: MarkedLine, prefix: string): MarkedLine {
+  if (!line.text.trimStart().startsWith(prefix)) return line;
+  return { ...line, text: line.text.replace(prefix, ""), isHidden: true };
+}

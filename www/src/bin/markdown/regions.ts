@@ -1,0 +1,75 @@
+// The named parts of an included file: VitePress' regions and mdBook's anchors.
+
+/** An editor's fold, such as `// #region send`. `style` is how its comment begins. */
+const REGION = /^[ \t]*(?<style>\/\/|\/\*|<!--|--|::|#pragma|#|REM)[ \t]*#?(?<end>end ?)?region\b(?<rest>.*)/i;
+const COMMENT_END = /(\*\/|-->)\s*$/;
+const ANCHOR = /ANCHOR(?<end>_END)?:\s*(?<name>[\p{L}\w-]+?)(?:-->|(?![\p{L}\w-]))/u;
+
+export interface TextLine {
+  text: string;
+}
+
+interface Marker {
+  style: string;
+  /** An end may have none. */
+  name: string;
+  isEnd: boolean;
+}
+
+export interface Region<Line> {
+  /** Without its own markers. */
+  lines: Line[];
+  style: string;
+}
+
+export function regionMarker(text: string): Marker | undefined {
+  const { style, end, rest = "" } = REGION.exec(text)?.groups ?? {};
+  if (style === undefined) return undefined;
+  return { style, name: rest.replace(COMMENT_END, "").trim(), isEnd: end !== undefined };
+}
+
+/** An end closes the innermost region of its name, or without a name the innermost one in its style of comment. */
+const closes = (end: Marker, start: Marker): boolean =>
+  end.name ? end.name === start.name : end.style === start.style;
+
+/** Every region with this name, as VitePress finds them. */
+export function regionsNamed<Line extends TextLine>(lines: Line[], name: string): Region<Line>[] | "unclosedRegion" {
+  const regions: Region<Line>[] = [];
+  const open: (Marker & { index: number })[] = [];
+  const isOpen = (): boolean => open.some((start) => start.name === name);
+
+  for (const [index, { text }] of lines.entries()) {
+    const marker = regionMarker(text);
+    if (!marker) continue;
+    if (!marker.isEnd) {
+      open.push({ ...marker, index });
+      continue;
+    }
+
+    const depth = open.findLastIndex((start) => closes(marker, start));
+    if (depth < 0) continue;
+
+    const [start] = open.splice(depth);
+    if (start?.name === name && !isOpen())
+      regions.push({ lines: lines.slice(start.index + 1, index), style: start.style });
+  }
+
+  return isOpen() ? "unclosedRegion" : regions;
+}
+
+/** As mdBook reads it: from the first start to the next end of this name, without the lines of other anchors. */
+export function anchorNamed<Line extends TextLine>(lines: Line[], name: string): Line[] | undefined {
+  const anchors = lines.map(({ text }) => ANCHOR.exec(text)?.groups);
+  const start = anchors.findIndex((anchor) => anchor?.["name"] === name && !anchor["end"]);
+  if (start < 0) return undefined;
+
+  const selected: Line[] = [];
+  for (const [index, line] of lines.entries()) {
+    if (index <= start) continue;
+
+    const anchor = anchors[index];
+    if (anchor?.["end"] && anchor["name"] === name) break;
+    if (!anchor) selected.push(line);
+  }
+  return selected;
+}
