@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, test, type TestContext } from "node:test";
-import kafkajs, { type ConsumerConfig, type ProducerConfig } from "kafkajs";
+import kafkajs, { type ConsumerConfig, type Producer, type ProducerConfig } from "kafkajs";
 import { type ClusterOptions, createCluster, type Finding } from "steplog";
 import type { Cluster } from "../../www/src/cluster/cluster.ts";
 import { eventually } from "../clients/harness/program.ts";
@@ -99,7 +99,7 @@ async function start(t: TestContext, options: ClusterOptions = {}) {
   const { engine } = (cluster as unknown as Cluster).loop;
   engine.resetTraffic();
   const traffic = () => engine.traffic();
-  return { cluster, traffic, newProducer, newMember, expectFindings, failOverAfter, log };
+  return { cluster, kafka, traffic, newProducer, newMember, expectFindings, failOverAfter, log };
 }
 
 describe("producers", () => {
@@ -261,6 +261,114 @@ describe("producers", () => {
     await producer.send(records("aa"));
     await sendSingly(100);
     await expectFindings({ kind: "one-record-per-request", count: 100, client: "shop" });
+  });
+});
+
+describe("a commit that moves back", () => {
+  const MOVED_BACK = { kind: "commit-moved-back", severity: "harm", count: 3, group, topic, offset: 1 } as const;
+  const REPLAYED = { kind: "fetched-again", severity: "advice" } as const;
+
+  /** A member has fetched and committed four records. */
+  async function afterCommit(t: TestContext) {
+    const started = await start(t);
+    await started.cluster.produce(topic, [..."abcd"]);
+    const member = await started.newMember({ sessionTimeout: 5 * SESSION_MS });
+    await member.receives("abcd");
+    await member.commit(4);
+    return { ...started, member };
+  }
+
+  async function commitInTransaction(producer: Producer, offset: number, end: "commit" | "abort") {
+    const transaction = await producer.transaction();
+    const partitions = [{ partition: 0, offset: String(offset) }];
+    await transaction.sendOffsets({ consumerGroupId: group, topics: [{ topic, partitions }] });
+    await transaction[end]();
+  }
+
+  test("is reported once the member has left, and until the group fetches the records again", async (t) => {
+    const { member, newMember, expectFindings } = await afterCommit(t);
+    await member.commit(1);
+    await expectFindings();
+    await member.leave();
+    await expectFindings(MOVED_BACK);
+    await (await newMember()).receives("bcd");
+    await expectFindings(REPLAYED);
+  });
+
+  test("is reported after a minute, and until a commit catches up", async (t) => {
+    const { cluster, member, expectFindings } = await afterCommit(t);
+    await member.commit(1);
+    await cluster.advance(61_000);
+    await expectFindings(MOVED_BACK);
+    await member.commit(3);
+    await cluster.advance(61_000);
+    await expectFindings({ ...MOVED_BACK, count: 1, offset: 3 });
+    await member.commit(4);
+    await member.leave();
+    await expectFindings();
+  });
+
+  test("is not reported after a seek, even if the replay is not finished", async (t) => {
+    const { member, expectFindings } = await afterCommit(t);
+    member.seek(1);
+    await member.receives("abcdbcd");
+    await member.commit(2);
+    await member.leave();
+    await expectFindings(REPLAYED);
+  });
+
+  test("is not reported for an administrator's reset, for which kafkajs joins the group", async (t) => {
+    const { cluster, kafka, member, expectFindings } = await afterCommit(t);
+    await member.leave();
+    const admin = kafka.admin();
+    await admin.setOffsets({ groupId: group, topic, partitions: [{ partition: 0, offset: "1" }] });
+    await admin.disconnect();
+    await cluster.advance(61_000);
+    assert.equal((await cluster.describeGroup(group)).offsets[0]?.committed, 1);
+    await expectFindings();
+  });
+
+  test("counts in a transaction only if that is committed", async (t) => {
+    const { cluster, member, newProducer, expectFindings } = await afterCommit(t);
+    const producer = await newProducer({ transactionalId: "checkout" });
+    await commitInTransaction(producer, 1, "abort");
+    await cluster.advance(61_000);
+    await expectFindings();
+    await commitInTransaction(producer, 1, "commit");
+    await member.leave();
+    await expectFindings(MOVED_BACK);
+  });
+
+  test("is not reported if it passes only markers and aborted records", async (t) => {
+    const { member, newProducer, expectFindings } = await afterCommit(t);
+    const producer = await newProducer({ transactionalId: "checkout" });
+    const transaction = await producer.transaction();
+    await transaction.send(records("x"));
+    await transaction.abort();
+    await (await newProducer()).send(records("e"));
+    await member.receives("abcde");
+    await member.commit(6);
+    await member.commit(4);
+    await member.leave();
+    await expectFindings();
+  });
+
+  test("is not reported in a topic that was created again", async (t) => {
+    const { cluster, kafka, member, newMember, expectFindings } = await afterCommit(t);
+    await member.commit(1);
+    const admin = kafka.admin();
+    await admin.deleteTopics({ topics: [topic] });
+    await admin.createTopics({ topics: [{ topic }] });
+    await admin.disconnect();
+    await member.leave();
+    await expectFindings();
+
+    await cluster.produce(topic, [..."xy"]);
+    const next = await newMember();
+    await next.receives("xy");
+    await next.commit(2);
+    await next.leave();
+    await expectFindings();
   });
 });
 

@@ -66,7 +66,6 @@ impl Aborted {
     }
 
     /// Removes the aborted offsets, and those from the last stable offset on.
-    #[cfg(target_arch = "wasm32")]
     pub fn remove_unreadable(&self, partition: &TopicPartition, offsets: &mut Ranges) {
         let Some(Offsets { open, aborted, .. }) = self.0.get(partition) else { return };
         offsets.subtract(aborted);

@@ -30,6 +30,8 @@ pub struct Finding {
     pub severity: Severity,
     /// The name of the broker's error.
     pub error: Option<String>,
+    /// The committed offset before it moved back to `offset`.
+    pub(crate) previous_offset: Option<i64>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -78,6 +80,8 @@ pub enum FindingKind {
     NeverCommits,
     /// Records that are fetched and sent again without end.
     Republished,
+    /// Records that a group had committed, before its committed offset moved back and stayed there.
+    CommitMovedBack,
 }
 
 /// Distinguishes findings of one kind that need different fixes.
@@ -124,6 +128,7 @@ impl Finding {
             group: None,
             partition: None,
             offset: None,
+            previous_offset: None,
             cause,
         }
     }

@@ -8,6 +8,7 @@ mod burst;
 mod commits;
 mod finding;
 mod groups;
+mod moved_back;
 mod ranges;
 mod reads;
 #[cfg(target_arch = "wasm32")]
@@ -25,6 +26,7 @@ use self::aborted::Aborted;
 use self::batching::Batching;
 use self::commits::Commits;
 use self::groups::Groups;
+use self::moved_back::MovedBack;
 use self::reads::Reads;
 use self::rejections::Rejections;
 use self::republished::Republished;
@@ -54,6 +56,7 @@ pub(crate) struct Findings {
     rejections: Rejections,
     aborted: Aborted,
     commits: Commits,
+    moved_back: MovedBack,
     republished: Republished,
     #[cfg(target_arch = "wasm32")]
     consumers: traffic::Consumers,
@@ -87,6 +90,9 @@ impl Findings {
             self.rejections.observe(cx, note);
             self.aborted.observe(cx, note, &self.writes);
             self.commits.observe(cx, note);
+            for commit in self.moved_back.observe(cx, note) {
+                self.moved_back.check(cx, commit, &self.reads, &self.aborted, &self.groups);
+            }
             self.republished.observe(cx, note, &self.writes, &self.reads);
             #[cfg(target_arch = "wasm32")]
             self.consumers.observe(note);
@@ -99,6 +105,7 @@ impl Findings {
         }
         self.rejections.report_due(cx);
         self.commits.report_due(cx);
+        self.moved_back.report_due(cx);
         self.transactions.check_blocked_readers(cx, &self.writes);
     }
 
@@ -126,6 +133,7 @@ impl Findings {
             self.reads.forget(&topic.name);
             self.transactions.forget(&topic.name);
             self.aborted.forget(&topic.name);
+            self.moved_back.forget(&topic.name);
         }
     }
 }

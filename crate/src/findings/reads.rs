@@ -18,6 +18,7 @@ struct PartitionReads {
     groups: BTreeMap<String, Progress>,
     /// Offsets that never count as skipped: markers, and what a consumer of an unknown group has fetched.
     exempt: Ranges,
+    markers: Ranges,
 }
 
 /// Of one group in one partition.
@@ -105,7 +106,9 @@ impl Reads {
             Note::OffsetDeleted { group, partition } => _ = self.0.get_mut(partition)?.groups.remove(group),
             Note::Appended { partition, base_offset, size: MARKER_BYTES, .. } if !cx.event.notes().any(is_produce) => {
                 cx.led_by(cx.process, partition)?;
-                self.partition(partition).exempt.insert(*base_offset..base_offset + 1);
+                let reads = self.partition(partition);
+                reads.exempt.insert(*base_offset..base_offset + 1);
+                reads.markers.insert(*base_offset..base_offset + 1);
             }
             Note::BecameLeader { partition, .. } => {
                 self.0.get_mut(partition)?.truncate(cx.led_by(cx.process, partition)?.log.log_end_offset());
@@ -129,6 +132,18 @@ impl Reads {
     fn readers(&self, partition: &TopicPartition, offset: i64) -> impl Iterator<Item = (&String, &Progress)> {
         let groups = self.0.get(partition).into_iter().flat_map(|reads| &reads.groups);
         groups.filter(move |(_, progress)| progress.fetched.count_in(offset..offset + 1) > 0)
+    }
+
+    /// The offsets in `range` that the group has fetched, without transaction markers.
+    pub fn fetched_records(&self, group: &str, partition: &TopicPartition, range: Range<i64>) -> Ranges {
+        let mut records = Ranges::default();
+        if let Some(reads) = self.0.get(partition)
+            && let Some(progress) = reads.groups.get(group)
+        {
+            progress.fetched.within(range).for_each(|part| records.insert(part));
+            records.subtract(&reads.markers);
+        }
+        records
     }
 
     pub fn committed(&self, group: &str, partition: &TopicPartition) -> Option<i64> {
@@ -165,6 +180,7 @@ impl PartitionReads {
     /// After an unclean election, other records get the offsets from `log_end`.
     fn truncate(&mut self, log_end: i64) {
         self.exempt.remove(log_end..i64::MAX);
+        self.markers.remove(log_end..i64::MAX);
         for progress in self.groups.values_mut() {
             progress.fetched.remove(log_end..i64::MAX);
             progress.position = progress.position.min(log_end);

@@ -223,7 +223,8 @@ export interface Finding {
     | "rejected"
     | "aborted-fetched"
     | "never-commits"
-    | "republished";
+    | "republished"
+    | "commit-moved-back";
   /** A correct application can cause `"advice"`, as with a restart or a replay. */
   severity: "harm" | "advice";
   title: string;

@@ -4,7 +4,7 @@ import type { Finding } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";
 import { counted } from "./plural.js";
 
-interface Facts extends Pick<Finding, "count" | "offset" | "cause" | "transactionalId" | "error"> {
+interface Facts extends Pick<Finding, "count" | "offset" | "previousOffset" | "cause" | "transactionalId" | "error"> {
   client: string;
   group: string;
   /** For example `orders-0`. */
@@ -150,6 +150,12 @@ const en: Texts = {
     evidence: `Group ${group} fetched offset ${offset} of ${partition}, and ${client} then sent the same key and value again. That happened at least 20 times in a row, and has not ended.`,
     advice: "Count the attempts in a header, and move the record to a dead-letter topic after the last.",
   }),
+  "commit-moved-back": ({ count, group, partition, offset, previousOffset }) => ({
+    title: "A committed offset moved back",
+    evidence: `Group ${group} committed offset ${offset} for ${partition} after offset ${previousOffset}, and has neither corrected that nor fetched from there. Its next consumer would get ${counted(count, "record")} again.`,
+    advice:
+      "Do not retry a commit once a later one was sent, and commit from one place only. Ignore this if you meant to replay the records.",
+  }),
   incomplete: ({ cause }) => ({ title: "The findings are incomplete", ...limitEn(cause) }),
 };
 
@@ -263,6 +269,11 @@ const zh: Texts = {
     evidence: `消费组 ${group} 拉取 ${partition} 的位移 ${offset} 后，${client} 又发送了相同的 key 和 value。这个循环已连续出现至少 20 次，仍未结束。`,
     advice: "请在 header 中记录尝试次数，达到上限后把消息转入死信 topic。",
   }),
+  "commit-moved-back": ({ count, group, partition, offset, previousOffset }) => ({
+    title: "已提交的位移发生回退",
+    evidence: `消费组 ${group} 提交 ${partition} 的位移 ${previousOffset} 之后又提交了位移 ${offset}，此后既没有纠正，也没有从该处重新拉取。下一个消费者会重复收到 ${count} 条消息。`,
+    advice: "发出更新的提交之后，请不要再重试旧的提交，并且只在一处提交位移。如果是有意重放，可以忽略这一条。",
+  }),
   incomplete: ({ cause }) => ({ title: "检查不完整", ...limitZh(cause) }),
 };
 
@@ -291,6 +302,7 @@ function lessonOf({ kind, cause }: Finding): string {
     "aborted-fetched": "isolation-level",
     "never-commits": "at-least-once",
     republished: "retry-topics",
+    "commit-moved-back": "at-least-once",
     incomplete: "",
   }[kind];
 }

@@ -1,0 +1,175 @@
+//! Committed offsets that move back and stay there, so that the group's next consumer would repeat records.
+//!
+//! A lower commit alone proves nothing. An administrator resets the offsets of a group that is not consuming, and a
+//! consumer that seeks back also fetches the records again.
+
+use super::aborted::Aborted;
+use super::groups::Groups;
+use super::reads::Reads;
+use super::{ClientKey, Context, Finding, FindingKind};
+use crate::node::{Duration, GroupState, Instant, Note, Observation, TopicPartition};
+use crate::ordered::BTreeMap;
+
+/// How long a running consumer has to correct the offset. It is twice the commit interval of Kafka Streams.
+const CORRECTION_WITHIN: Duration = Duration::from_ms(60_000);
+
+#[derive(Default)]
+pub(super) struct MovedBack {
+    /// By partition and group id.
+    offsets: BTreeMap<TopicPartition, BTreeMap<String, GroupOffset>>,
+    /// At most one for each partition and group.
+    suspects: Vec<Suspect>,
+}
+
+#[derive(Default)]
+struct GroupOffset {
+    /// The client that fetched last. It is `None` if the group has not fetched since it was last empty.
+    reader: Option<ClientKey>,
+    /// The offset that a commit must reach. It is `None` before the first commit, and once a replay has begun.
+    reached: Option<i64>,
+    /// The producer id and offset of a commit in an open transaction.
+    pending: Option<(i64, i64)>,
+}
+
+/// A commit that has moved back, and that nothing has corrected yet.
+struct Suspect {
+    finding: Finding,
+    reader: ClientKey,
+    /// `None` once it is reported.
+    due: Option<Instant>,
+}
+
+impl Suspect {
+    fn is_about(&self, group: &str, partition: &TopicPartition) -> bool {
+        self.finding.group.as_deref() == Some(group) && self.finding.partition.as_ref() == Some(partition)
+    }
+}
+
+/// An offset that has become a group's committed offset.
+pub(super) struct Commit {
+    group: String,
+    partition: TopicPartition,
+    offset: i64,
+}
+
+impl MovedBack {
+    /// Returns the commits that take effect with this note, which the caller passes to [`MovedBack::check`].
+    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note) -> Vec<Commit> {
+        match note {
+            Note::Observed(Observation::Fetched { client, group, partition, fetch_offset, .. }) => {
+                if let Some(group) = group {
+                    self.offset(group, partition).reader = Some((cx.process, *client));
+                }
+                self.accept_replay(cx, group.as_deref(), partition, *fetch_offset);
+            }
+            Note::OffsetCommitted { group, partition, offset, producer_id } => {
+                // A plain commit also overrides the earlier commit of a transaction that ends later.
+                self.offset(group, partition).pending = producer_id.map(|id| (id, *offset));
+                if producer_id.is_none() {
+                    return vec![Commit { group: group.clone(), partition: partition.clone(), offset: *offset }];
+                }
+            }
+            Note::TransactionStateChanged { state, producer_id, .. } if state.starts_with("Prepare") => {
+                let commits = self.take_pending(*producer_id);
+                if state == "PrepareCommit" {
+                    return commits;
+                }
+            }
+            Note::GroupStateChanged { group, state: GroupState::Empty, .. } => self.stop_reading(cx, group),
+            Note::OffsetDeleted { group, partition } => {
+                *self.offset(group, partition) = GroupOffset::default();
+                self.suspects.retain(|suspect| !suspect.is_about(group, partition));
+            }
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    pub fn check(&mut self, cx: &mut Context<'_>, commit: Commit, reads: &Reads, aborted: &Aborted, groups: &Groups) {
+        let Commit { group, partition, offset } = commit;
+        clear_suspect(&mut self.suspects, cx, &group, &partition);
+
+        let known = self.offset(&group, &partition);
+        let (Some(reader), Some(reached)) = (known.reader, known.reached) else {
+            known.reached = Some(offset);
+            return;
+        };
+
+        // A consumer's position can be beyond its last record, because markers and aborted records have offsets too.
+        let mut repeated = reads.fetched_records(&group, &partition, offset..reached);
+        aborted.remove_unreadable(&partition, &mut repeated);
+        if offset < 0 || repeated.count() == 0 || groups.has_had_simulated_member(&group) {
+            known.reached = Some(offset);
+            return;
+        }
+
+        let finding = Finding {
+            group: Some(group),
+            partition: Some(partition),
+            offset: Some(offset),
+            previous_offset: Some(reached),
+            ..cx.finding(FindingKind::CommitMovedBack, None, repeated.count())
+        };
+        self.suspects.push(Suspect { finding, reader, due: Some(cx.event.at + CORRECTION_WITHIN) });
+    }
+
+    pub fn report_due(&mut self, cx: &mut Context<'_>) {
+        for Suspect { finding, reader, due } in &mut self.suspects {
+            if cx.take_if_due(due, *reader) {
+                cx.report(finding.clone());
+            }
+        }
+    }
+
+    pub fn forget(&mut self, topic: &str) {
+        self.offsets.retain(|partition, _| partition.topic != topic);
+        self.suspects.retain(|suspect| suspect.finding.partition.as_ref().is_none_or(|known| known.topic != topic));
+    }
+
+    fn offset(&mut self, group: &str, partition: &TopicPartition) -> &mut GroupOffset {
+        self.offsets.entry(partition.clone()).or_default().entry(group.to_owned()).or_default()
+    }
+
+    /// A group that fetches below the offset that it had reached may commit a lower one. A fetch whose group is unknown
+    /// may be that of any group.
+    fn accept_replay(&mut self, cx: &mut Context<'_>, fetcher: Option<&str>, partition: &TopicPartition, from: i64) {
+        for (group, known) in self.offsets.get_mut(partition).into_iter().flatten() {
+            if fetcher.is_none_or(|fetcher| fetcher == group) && Some(from) < known.reached {
+                known.reached = None;
+                clear_suspect(&mut self.suspects, cx, group, partition);
+            }
+        }
+    }
+
+    fn take_pending(&mut self, producer_id: i64) -> Vec<Commit> {
+        let mut commits = Vec::new();
+        for (partition, groups) in &mut self.offsets {
+            for (group, known) in groups {
+                if let Some((_, offset)) = known.pending.take_if(|(id, _)| *id == producer_id) {
+                    commits.push(Commit { group: group.clone(), partition: partition.clone(), offset });
+                }
+            }
+        }
+        commits
+    }
+
+    /// The group has no member left that could correct an offset, and its next commit may be an administrator's.
+    fn stop_reading(&mut self, cx: &Context<'_>, group: &str) {
+        for known in self.offsets.values_mut().filter_map(|groups| groups.get_mut(group)) {
+            known.reader = None;
+        }
+        for suspect in &mut self.suspects {
+            if suspect.finding.group.as_deref() == Some(group) && suspect.due.is_some() {
+                suspect.due = Some(cx.event.at);
+            }
+        }
+    }
+}
+
+fn clear_suspect(suspects: &mut Vec<Suspect>, cx: &mut Context<'_>, group: &str, partition: &TopicPartition) {
+    let Some(index) = suspects.iter().position(|suspect| suspect.is_about(group, partition)) else { return };
+    let suspect = suspects.remove(index);
+    if suspect.due.is_none() {
+        cx.withdraw(&suspect.finding);
+    }
+}
