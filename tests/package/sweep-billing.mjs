@@ -44,6 +44,34 @@ if (role === "setup") {
       });
     }),
   );
+} else if (role === "stale-commit") {
+  // It repeats a refused commit after the last order.
+  const consumer = kafka.consumer({ groupId: "billing", maxWaitTimeInMs: 50 });
+  const refused = [];
+  await consumer.subscribe({ topic, fromBeginning: true });
+  await consumer.run({
+    autoCommit: false,
+    async eachMessage({ partition, message }) {
+      appendFileSync("bills", `${message.value}\n`);
+      const next = { topic, partition, offset: String(Number(message.offset) + 1) };
+      await consumer.commitOffsets([next]).catch(() => refused.push(next));
+      if (bills().length < orders.length) return;
+      if (refused.length > 0) await consumer.commitOffsets(refused);
+      process.exit();
+    },
+  });
+} else if (role === "gives-up") {
+  // As librdkafka does, it stays in its group and makes no progress once an OffsetFetch has failed.
+  const consumer = kafka.consumer({ groupId: "billing" });
+  const admin = kafka.admin({ retry: { retries: 0 } });
+  await consumer.subscribe({ topic, fromBeginning: true });
+  await consumer.run({
+    autoCommitThreshold: 1,
+    async eachMessage({ message }) {
+      if (message.offset === "0") return;
+      await admin.fetchOffsets({ groupId: "billing", topics: [topic] }).catch(() => new Promise(() => {}));
+    },
+  });
 } else {
   assert.match(role, /^(commit-first|not-idempotent|correct|stalls|leaves-batch)$/);
   appendFileSync("instances", process.env.STEPLOG_INSTANCE);

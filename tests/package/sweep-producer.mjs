@@ -30,6 +30,7 @@ for (const value of ["a", "b", "c"]) {
     await producer.send({ topic: "orders", messages: [{ value }] });
   await (has("ignores-errors") ? sent.catch(() => {}) : sent);
 }
+if (has("dead-letter")) await producer.send({ topic: "dead", messages: [{ value: "d" }] }).catch(() => {});
 await producer.disconnect();
 
 if (has("fenced")) {

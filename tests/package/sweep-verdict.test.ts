@@ -60,6 +60,7 @@ function evidence(kind: Kind | "none", row: Row): Evidence {
     traffic: { written, uncommitted, dropped, copies, fetched, consumers },
     activeGroups: 0,
     stoppedConsumers: 0,
+    unrepeatedError: undefined,
     ...rest,
   };
 }
@@ -70,6 +71,7 @@ const producing = { activeGroups: 0 };
 const producer = { requests: requests("Produce"), fetched: 0, lag: [] };
 const admin = { ...producer, requests: requests("CreateTopics"), written: 0 };
 const aborts = { uncommitted: 1, dropped: 1 };
+const movedBack: Row = { harm: ["commit-moved-back"] };
 const advice = { findings: [{ kind: "fetched-again", severity: "advice", count: 1 } as Finding] };
 
 /** Without `first`, the verdict must be the same after a healthy first run as with `--only`. */
@@ -91,6 +93,10 @@ const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run:
     ["a stopped consumer, with a check and without --strict", "reject", { ...service, check: 0, activeGroups: 0 }],
     ["a running consumer's harm that a check accepts, with --strict", "crash", { ...strict, harm: ["duplicate"] }],
     ["a service that stops consuming in the first run too", "crash", { ...strict, ...producing }, producing],
+    ["a commit that moved back, with a check and without --strict", "reject", { check: 0, ...movedBack }],
+    ["a delayed commit that arrives after a later one", "slow", { ...strict, ...movedBack }],
+    ["a rewind of a command that could not finish, with a check", "reject", { ...strict, ...movedBack, exit: 1 }],
+    ["a rewind that the first run has too", "reject", movedBack, movedBack],
     ["advice", "request", advice],
     ["advice with --strict", "none", { ...advice, isStrict: true }],
     ["a test that reads part of a topic", "none", { isStrict: true, lag: [2] }],
@@ -117,6 +123,8 @@ const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run:
     ["a consumer that has left its group, despite a check", "reject", { ...strict, activeGroups: 0 }],
     ["a member that no longer fetches, despite a check", "reject", { ...strict, stoppedConsumers: 1 }],
     ["a service that keeps exiting, despite a check", "reject", { ...strict, exit: 1, restarts: 3, activeGroups: 0 }],
+    ["a commit that moved back", "reject", movedBack],
+    ["a commit that moved back, despite a check", "reject", { ...strict, ...movedBack }],
     ["a lost record", "failover", { harm: ["lost"] }],
     ["an ignored rejection", "reject", { harm: ["rejected"] }],
     ["other harm than in the first run", "request", { harm: ["lost"] }, { harm: ["duplicate"] }],
@@ -174,4 +182,16 @@ test("a verdict gives each reason once", () => {
   assert.deepEqual(reasons({ exit: 7, fetched: 0, lag: [3] }), ["The command exited with 7."]);
   assert.deepEqual(reasons({ incomplete: "Too many." }), ["Too many."]);
   for (const kind of ["lost", "rejected"] as const) assert.deepEqual(reasons({ harm: [kind], dropped: 1 }), [kind]);
+});
+
+test("a stalled service is told to raise --idle only where that can help", () => {
+  const advice = (row: Row) => judge(evidence("request", { ...service, lag: [1], ...row })).failures.slice(1);
+  assert.deepEqual(advice({}), ["If the service only needs more time, raise --idle."]);
+  assert.deepEqual(advice({ api: "Fetch", unrepeatedError: "NOT_LEADER_OR_FOLLOWER" }), [
+    "The command did not repeat the Fetch request that failed with NOT_LEADER_OR_FOLLOWER. If it waits long before a retry, raise --idle.",
+  ]);
+
+  const stuck = advice({ api: "OffsetFetch", unrepeatedError: "NOT_COORDINATOR", stoppedConsumers: 1 }).join(" ");
+  assert.match(stuck, /librdkafka never does/);
+  assert.doesNotMatch(stuck, /--idle/);
 });

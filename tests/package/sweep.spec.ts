@@ -5,9 +5,6 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
-import { KINDS, parseFault } from "../../www/src/bin/sweep/fault.ts";
-import { planFaults } from "../../www/src/bin/sweep/plan.ts";
-import { loadEngine } from "../../www/src/engine/node.ts";
 import { isWindows } from "../support/platform.mjs";
 import { expect, test } from "./fixtures.ts";
 import { bin, newDirectory, start, steplog } from "./project.ts";
@@ -81,7 +78,7 @@ test("a correct consumer survives crashes, a refused commit and a second instanc
   expect(stderr).toContain("crash-after api=OffsetCommit\n  passed: 1 restart, 0 records written, 3 fetched");
   for (const fault of ["crash-after", "crash-before", "reject", "rebalance"])
     expect(stderr).toContain(`] ${fault} api=`);
-  expect(stdout).toMatch(/^`failover` applies to none of .*\n0 of 4 faults made the check fail\.\nLeft out 7/);
+  expect(stdout).toMatch(/^`failover` applies to none of .*\n0 of 4 faults made the check fail\.\nTried 4 of 11 /);
   expect(status).toBe(0);
 });
 
@@ -181,16 +178,16 @@ test("a sweep that cannot start leaves no earlier XML, and deletes no other file
 
 test("a sweep finds the duplicates of kafkajs without idempotence", async () => {
   const { status, stdout, directory } = await sweep("--runs 4", PRODUCER);
-  expect(stdout.match(/^.*(?=\n {2}duplicate: )/gm)).toEqual(["cut-after api=Produce", "cut-after api=Produce skip=2"]);
-  expect(stdout).toMatch(/^2 of 4 faults caused a finding or a failure\.\nLeft out \d+ faults/m);
+  expect(stdout.match(/^.*(?=\n {2}duplicate: )/gm)).toEqual(["cut-after api=Produce", "cut-after api=Produce skip=1"]);
+  expect(stdout).toMatch(/^2 of 4 faults caused a finding or a failure\.\nTried 4 of \d+ possible faults/m);
   expect(status).toBe(1);
   const reports = readdirSync(join(directory, "steplog-sweep")).filter((file) => file.endsWith(".html"));
-  expect(reports.sort()).toEqual(["cut-after-produce-skip-2.html", "cut-after-produce.html"]);
+  expect(reports.sort()).toEqual(["cut-after-produce-skip-1.html", "cut-after-produce.html"]);
 });
 
 test("the same faults cause nothing with idempotence", async () => {
   const { status, stdout, directory } = await sweep("--runs 4", PRODUCER, "idempotent", "--help");
-  expect(stdout).toMatch(/^0 of 4 faults caused a finding or a failure\.\nLeft out.*\nNo findings.*cannot see/);
+  expect(stdout).toMatch(/^0 of 4 faults caused a finding or a failure\.\nTried 4 of.*\nNo findings.*cannot see/);
   expect(stdout).toMatch(/not tried: crash, shutdown, slow, reject, rebalance, failover\. --faults all .*\n$/);
   expect(status).toBe(0);
   expect(readdirSync(directory)).toEqual([]);
@@ -211,7 +208,7 @@ test("a finding that needs no fault is shown once, and fails only a strict sweep
 test("a sweep that could not look is incomplete, and fails", async () => {
   for (const [runs, flag, reason] of [
     [1, "cached", "no fault matched"],
-    [8, "cached", "no fault on Produce matched"],
+    [10, "cached", "no fault on Produce matched"],
     [1, "many-clients", "it tried no fault"],
   ] as const)
     expect(await sweep(`--runs ${runs}`, PRODUCER, flag)).toMatchObject({
@@ -279,28 +276,38 @@ for (const signal of ["SIGINT", "SIGQUIT"] as const)
     expect(result).toMatchObject({ status: 130, stdout: "" });
   });
 
-test("the plan has each fault once, and a frequent API does not use up the budget", () => {
-  loadEngine();
-  const requests = new Map(Object.entries({ Metadata: 1, Produce: 1_001, JoinGroup: 1, OffsetCommit: 1 }));
-  const plan = planFaults(["request"], requests).map(({ text }) => text);
-  expect([plan.length, new Set(plan).size]).toEqual([3_010, 3_010]);
-  const points = ["Produce", "Produce skip=500", "Produce skip=1000", "OffsetCommit", "JoinGroup", "Metadata"];
-  expect(plan.slice(0, 12)).toEqual(expect.arrayContaining(points.map((point) => `cut-after api=${point}`)));
+test("a rare topic gets its own rejection, and the summary says what share of the faults was tried", async () => {
+  const { status, stdout, stderr } = await sweep(
+    "--topic dead:1 --faults reject --runs 2 --json",
+    PRODUCER,
+    "dead-letter",
+  );
+  const { runs, coverage, leftOut } = JSON.parse(stdout);
+  expect(runs.slice(1)).toMatchObject([
+    { fault: "reject api=Produce topic=orders", findings: [] },
+    { fault: "reject api=Produce topic=dead", findings: [{ kind: "rejected", topic: "dead" }] },
+  ]);
+  expect([status, coverage, leftOut]).toEqual([1, { tried: 2, possible: 4 }, 2]);
+  expect(stderr).toContain("Tried 2 of 4 possible faults (50%). --runs 4 tries all.");
 });
 
-test("a shutdown is planned only for fetches that delivered records, and a delay only for writes", () => {
-  loadEngine();
-  const plan = planFaults(["shutdown", "slow"], new Map([["Fetch", 90]]), [], 1).map(({ text }) => text);
-  expect(plan).toEqual(["shutdown api=Fetch", "shutdown api=Fetch ms=5", "shutdown api=Fetch ms=500"]);
+test("a refused commit that is repeated after a later one fails a strict sweep, although its check passes", async () => {
+  const options = ["--strict", "--only=reject api=OffsetCommit"];
+  const { status, stdout } = await sweepBilling(options, "stale-commit");
+  expect(stdout).toContain("commit-moved-back: A committed offset moved back (orders-0).");
+  expect(stdout).toMatch(/\d\. Group billing committed offset 1 for orders-0, which moved it back from offset 2\./);
+  expect(stdout).toContain("1 of 1 fault made the check fail or moved a committed offset back.");
+  expect(status).toBe(1);
 });
 
-test("the default number of runs has every variant of every kind", () => {
-  loadEngine();
-  const apis = ["Produce", "OffsetCommit", "EndTxn", "TxnOffsetCommit", "JoinGroup", "Fetch"];
-  const plan = planFaults(KINDS, new Map(apis.map((api) => [api, 9])), [], 9).map(({ text }) => text);
-  const variants = ["crash api=Fetch", "shutdown api=Fetch", "outage api=Produce", "late-response api=Produce"];
-  expect(plan.slice(0, 30)).toEqual(expect.arrayContaining(variants));
-  expect(() => parseFault("crash api=Produce")).toThrow("use crash-before or crash-after");
+test("a consumer that never repeats a failed OffsetFetch is not told to raise --idle", async () => {
+  // kafkajs would repeat the OffsetFetch with which its consumer starts.
+  const only = "--only=error api=OffsetFetch error=NOT_COORDINATOR skip=1";
+  const args = [...SETUP, "--service", "--idle=1", only, "--", process.execPath, BILLING, "gives-up"];
+  const { status, stdout } = await steplog(newDirectory(), "sweep", ...args);
+  expect(stdout).toContain("did not repeat the OffsetFetch request that failed with NOT_COORDINATOR. librdkafka");
+  expect(stdout).not.toContain("raise --idle");
+  expect(status).toBe(1);
 });
 
 test("--faults all names the kinds that do not apply, and fails a producer that ignores a rejected record", async () => {
@@ -311,11 +318,7 @@ test("--faults all names the kinds that do not apply, and fails a producer that 
   expect(stdout).toMatch(/incomplete: it tried no request fault. Raise --runs.\n$/);
 });
 
-test("each kind of fault comes before a second of any, and one that --runs leaves out is incomplete", async () => {
-  loadEngine();
-  const requests = new Map(Object.entries({ Produce: 2, JoinGroup: 1, EndTxn: 2 }));
-  const [first, second] = planFaults(["crash", "rebalance"], requests);
-  expect([first?.kind, second?.kind]).toEqual(["crash", "rebalance"]);
+test("a kind of fault that --runs leaves out makes the sweep incomplete", async () => {
   const { status, stdout } = await sweep("--faults request,crash --runs 1", PRODUCER, "idempotent");
   expect([status, stdout]).toEqual([1, expect.stringContaining("incomplete: it tried no crash fault")]);
 });

@@ -9,7 +9,7 @@ export interface Fault {
   kind: Kind;
   action: Action;
   api: string;
-  /** For `--only`. It names no topic, group or client, because tests often choose random names. */
+  /** For `--only`. It names no group or client, and only a topic of `--topic`, because tests often choose random names. */
   text: string;
   /** The request fault that selects its request, given `--delay`, or else a response. */
   trigger: ((delayMs: number) => string) | Delivery;

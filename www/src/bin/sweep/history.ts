@@ -1,6 +1,6 @@
 // The history of the records around a fault: what the frames show, between the sweep's own steps.
 
-import type { RecordEvent } from "../../../pkg/steplog.js";
+import type { Finding, RecordEvent } from "../../../pkg/steplog.js";
 import { counted } from "../../messages/plural.js";
 import type { HistoryEntry } from "../../report/summary.js";
 import { shortener } from "../../views/records/shortener.js";
@@ -23,7 +23,8 @@ interface Resumption {
   before: RecordEvent;
 }
 
-const nameOf = ({ partition }: RecordEvent): string => (partition ? `${partition.topic}-${partition.partition}` : "");
+const nameOf = ({ partition }: RecordEvent | Finding): string =>
+  partition ? `${partition.topic}-${partition.partition}` : "";
 const endOf = ({ offset, count }: RecordEvent): number => offset + count;
 const isEmptyFetch = ({ kind, count }: RecordEvent): boolean => kind === "fetched" && count === 0;
 const isSend = ({ kind }: RecordEvent): boolean => kind === "sent" || kind === "resent";
@@ -34,10 +35,15 @@ const isLike = (one: RecordEvent, other: RecordEvent): boolean => one.kind === o
 const overlaps = (one: RecordEvent, other: RecordEvent): boolean =>
   Math.max(one.offset, other.offset) < Math.min(endOf(one), endOf(other));
 
-/** The first step is the fault. */
-export function historyOf(all: RecordEvent[], steps: Step[]): HistoryEntry[] {
+/** The first step is the fault. A commit that moved back is told however far from the fault it is. */
+export function historyOf(all: RecordEvent[], steps: Step[], findings: Finding[] = []): HistoryEntry[] {
   if (!steps[0]) return [];
-  const events = inNearestPartitions(all, steps[0].us);
+  const movedBack = findings.filter(({ kind }) => kind === "commit-moved-back").slice(0, PARTITIONS_MAX);
+  const history = [...aroundSteps(inNearestPartitions(all, steps[0].us), steps), ...movedBack.map(describeMoveBack)];
+  return history.sort((a, b) => a.us - b.us);
+}
+
+function aroundSteps(events: RecordEvent[], steps: Step[]): HistoryEntry[] {
   const labelOf = labeller(events);
   const history: HistoryEntry[] = [];
   const fetches: RecordEvent[] = [];
@@ -148,6 +154,12 @@ function describeResumption({ fetch, before }: Resumption, events: RecordEvent[]
     to > from ? `, and fetched ${offsets(from, to)} again.` : ".",
     firstRepeated > before.offset ? ` It does not get ${offsets(before.offset, firstRepeated)} again.` : "",
   ].join("");
+}
+
+function describeMoveBack(finding: Finding): HistoryEntry {
+  const { us, group, offset, previousOffset } = finding;
+  const text = `Group ${group} committed offset ${offset} for ${nameOf(finding)}, which moved it back from offset ${previousOffset}. It stayed there.`;
+  return { us, text };
 }
 
 function sentence(event: RecordEvent, labelOf: (value: string) => string): string {

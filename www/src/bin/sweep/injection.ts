@@ -103,6 +103,13 @@ export class Injection {
     await this.#trigger.cancel();
   }
 
+  /** The injected error, if the command has sent no later request of that API. */
+  async unrepeatedError(): Promise<string | undefined> {
+    if (this.#fault.action !== "error") return undefined;
+    const last = (await this.#cluster.requests({ api: this.#fault.api })).at(-1);
+    return last?.fault === "error" ? last.errors[0] : undefined;
+  }
+
   /** A crash's request gets no response, so it is pending for as long as its sender runs. */
   async #hasSenderDisconnected(): Promise<boolean> {
     const requests = await this.#cluster.requests({ api: this.#fault.api });

@@ -9,7 +9,7 @@ import { historyOf } from "./history.js";
 import { type Run, tailOf } from "./run.js";
 import { isExpected } from "./verdict.js";
 
-export const SELECTION = "The history has only the events next to the fault and to each restart.";
+export const SELECTION = "The history leaves out ordinary events that are not next to the fault or to a restart.";
 const CLOCK = "Before the restart, the sweep moved the clock ahead until the groups had no members.";
 const HOLD = "Faults lists the request as a hold.";
 const CUT = "Faults lists the request as a cut.";
@@ -30,6 +30,7 @@ const METHODS: Partial<Record<Action, string>> = {
 export function noteOf(run: Run, title: string, sentences: string[]): RunNote {
   const { cluster, fault, steps, command, check, endUs } = run;
   const events = cluster.loop.engine.recordEvents().filter(({ us }) => us <= endUs);
+  const findings = run.recordedFindings.filter((finding) => !isCausedBySweep(finding, run));
   return {
     title,
     text: sentences.join(" "),
@@ -40,8 +41,8 @@ export function noteOf(run: Run, title: string, sentences: string[]): RunNote {
         lesson: lessonOf(fault, run),
         method: `${SELECTION} ${METHODS[fault.action] ?? ""}`.trim(),
       },
-    history: historyOf(events, steps),
-    findings: run.recordedFindings.filter((finding) => !isCausedBySweep(finding, run)),
+    history: historyOf(events, steps, findings),
+    findings,
   };
 }
 

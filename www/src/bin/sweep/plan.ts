@@ -2,9 +2,24 @@
 
 import { faultApis, spreadPoints } from "../../../pkg/steplog.js";
 import { type Action, FETCHES, type Fault, JOINS, type Kind, REJECTIONS, createFault } from "./fault.js";
+import { type Target, type Workload, firstRequests } from "./workload.js";
 
-/** Each kind of fault on a write gets this many runs for one on another API. */
-const WRITE_WEIGHT = 3;
+/**
+ * How the kinds divide 30 runs. A crash has the most variants, and a rejection reaches other code of the application for
+ * each topic.
+ */
+const SHARES: Record<Kind, number> = {
+  request: 4,
+  crash: 8,
+  shutdown: 4,
+  slow: 4,
+  reject: 6,
+  rebalance: 2,
+  failover: 2,
+};
+
+/** The start, the middle and the end of a run. */
+const PHASES = 3;
 
 /** What a broker responds after a partition's leader or a coordinator has moved. Every client must handle it. */
 const ERRORS: [error: string, apis: string[]][] = [
@@ -34,60 +49,122 @@ type Variant = [action: Action, ...keys: string[]];
 
 const CRASHES_AT_REQUEST: Variant[] = [["crash-after"], ["crash-before"]];
 
-/** One variant at each of `count` requests or responses. */
+/** One variant at each request or response of one API. */
 interface Series {
   api: string;
-  count: number;
   variant: Variant;
-  /** The order within a round. */
+  /** Produce has one for each topic, and another API has one in all. */
+  targets: Target[];
+  /** The variant's place among those of its kind and API. */
   rank: number;
+}
+
+interface Planned {
+  fault: Fault;
+  /** A kind's faults are tried in the order of their rounds. A series of writes has one fault in each whole round. */
+  round: number;
 }
 
 /** APIs whose retry can write twice or lose progress, the most likely first. Needs the engine, as the plan does. */
 export const writes = (): string[] => faultApis("lost-response");
 
-/** `requests` has the number of each API's, and `deliveries` that of responses with records. With `apis`, only those get faults. */
-export function planFaults(
-  kinds: readonly Kind[],
-  requests: Map<string, number>,
-  apis: string[] = [],
-  deliveries = 0,
-): Fault[] {
+/** With `apis`, only those get faults. */
+export function planFaults(kinds: readonly Kind[], workload: Workload, apis: string[] = []): Fault[] {
   const planned = kinds.flatMap((kind) =>
-    [...atDeliveries(kind, requests, deliveries), ...atRequests(kind, requests)]
-      .filter(({ api }) => apis.length === 0 || apis.includes(api))
-      .flatMap(({ api, count, variant: [action, ...keys], rank }) => {
-        const weight = kind !== "request" || writes().includes(api) ? WRITE_WEIGHT : 1;
-        return [...spreadPoints(count)].map((skip, index) => ({
-          fault: createFault(action, api, skip === 0 ? keys : [...keys, `skip=${skip}`]),
-          round: (index + 1) / weight,
-          rank,
-        }));
-      }),
+    planKind(kind, workload, apis).map(({ fault, round }, index) => ({
+      fault,
+      // No kind tries a fourth point of a series while another kind has not tried three.
+      pass: Math.floor(round / PHASES),
+      turn: index / SHARES[kind],
+    })),
   );
-  const all = planned.sort((a, b) => a.round - b.round || a.rank - b.rank).map(({ fault }) => fault);
-  const firstOfEachKind = kinds.flatMap((kind) => all.find((fault) => fault.kind === kind) ?? []);
-  // The first round of several kinds can exceed the default of --runs.
-  const actions = kinds.length > 1 ? [...new Set(all.map(({ action }) => action))] : [];
-  const firstOfEachAction = actions.flatMap((action) => all.find((fault) => fault.action === action) ?? []);
-  return [...new Set([...firstOfEachKind, ...firstOfEachAction, ...all])];
+  planned.sort((a, b) => a.pass - b.pass || a.turn - b.turn);
+
+  // A request that writes to two topics is in the targets of both.
+  return [...new Map(planned.map(({ fault }) => [fault.text, fault])).values()];
 }
 
-function atDeliveries(kind: Kind, requests: Map<string, number>, count: number): Series[] {
-  if (kind !== "crash" && kind !== "shutdown") return [];
+function planKind(kind: Kind, workload: Workload, apis: string[]): Planned[] {
+  const all = [...atDeliveries(kind, workload), ...atRequests(kind, workload)];
+  const selected = all.filter(({ api }) => apis.length === 0 || apis.includes(api));
+
+  const planned: Planned[][] = [];
+  let phase = 0;
+  for (const series of byPriority(selected)) {
+    if (kind === "request" && !writes().includes(series.api)) {
+      planned.push(planOtherApi(series));
+      continue;
+    }
+
+    planned.push(planSeries(series, phase));
+    // Few series get a second run, so each starts in another phase than the one before it.
+    if (series.targets.some((target) => target.length > 1)) phase++;
+  }
+  return planned.flat().sort((a, b) => a.round - b.round);
+}
+
+/** Each action comes first at the API where it is most likely to do harm, and the other series follow by rank. */
+function byPriority(all: Series[]): Series[] {
+  const isFirstOfAction = (series: Series): boolean =>
+    series === all.find(({ variant: [action] }) => action === series.variant[0]);
+  const ranked = all.toSorted((a, b) => a.rank - b.rank);
+  return [...new Set([...ranked.filter(isFirstOfAction), ...ranked])];
+}
+
+/** Every topic gets a fault before the second round of any series. */
+function planSeries(series: Series, phase: number): Planned[] {
+  const topics = series.targets.length;
+  return faultsOf(series, phase).map((fault, index) => ({
+    fault,
+    round: index < topics ? index / topics : index - topics + 1,
+  }));
+}
+
+/** An API that is not a write gets one fault for three of a write. It starts at its first request, which every run has. */
+function planOtherApi(series: Series): Planned[] {
+  return faultsOf(series, 0).map((fault, index) => ({ fault, round: PHASES * (index + 1) - 1 }));
+}
+
+/** The targets take turns. Each variant starts with another target, and each target in another phase. */
+function faultsOf({ api, variant: [action, ...keys], targets, rank }: Series, phase: number): Fault[] {
+  const points = rotated(targets, rank).flatMap((target, index) =>
+    positions(target.length, phase + index).map((position, turn) => ({ selector: target[position] ?? [], turn })),
+  );
+  points.sort((a, b) => a.turn - b.turn);
+  return points.map(({ selector }) => createFault(action, api, [...keys, ...selector]));
+}
+
+/** The start, the middle and the end, beginning with `phase`, and then the middle of each gap. */
+function positions(count: number, phase: number): number[] {
+  const last = count - 1;
+  return [...new Set([...rotated([0, Math.floor(last / 2), last], phase), ...spreadPoints(count)])];
+}
+
+function rotated<T>(items: T[], steps: number): T[] {
+  const first = steps % items.length;
+  return [...items.slice(first), ...items.slice(0, first)];
+}
+
+function atDeliveries(kind: Kind, { requests, deliveries }: Workload): Series[] {
+  if ((kind !== "crash" && kind !== "shutdown") || deliveries === 0) return [];
   // No frame shows how long the application takes for its records.
   const variants: Variant[] = [[kind], [kind, "ms=5"], [kind, "ms=500"]];
   // Crashes at requests come first, because they do not depend on timing.
   const firstRank = kind === "crash" ? CRASHES_AT_REQUEST.length : 0;
+  const targets = [firstRequests(deliveries)];
   return FETCHES.filter((api) => requests.has(api)).flatMap((api) =>
-    variants.map((variant, index) => ({ api, count, variant, rank: firstRank + index })),
+    variants.map((variant, index) => ({ api, variant, targets, rank: firstRank + index })),
   );
 }
 
-function atRequests(kind: Kind, requests: Map<string, number>): Series[] {
-  return apisOf(kind, requests).flatMap((api) =>
-    variantsOn(kind, api).map((variant, rank) => ({ api, count: requests.get(api) ?? 0, variant, rank })),
-  );
+function atRequests(kind: Kind, { requests, topics }: Workload): Series[] {
+  return apisOf(kind, requests).flatMap((api) => {
+    const count = requests.get(api);
+    if (!count) return [];
+
+    const targets = api === "Produce" ? topics : [firstRequests(count)];
+    return variantsOn(kind, api).map((variant, rank) => ({ api, variant, targets, rank }));
+  });
 }
 
 function apisOf(kind: Kind, requests: Map<string, number>): string[] {
@@ -101,6 +178,8 @@ function apisOf(kind: Kind, requests: Map<string, number>): string[] {
 
 function variantsOn(kind: Kind, api: string): Variant[] {
   if (kind === "crash") return CRASHES_AT_REQUEST;
+  // A transaction that is committed without a response is the one that an application repeats.
+  if (kind === "slow" && api === "EndTxn") return [["late-response"], ["slow"], ["outage"]];
   if (kind === "slow") return [["slow"], ["late-response"], ["outage"]];
   if (kind !== "request") return [[kind]];
   const errors = ERRORS.filter(([, apis]) => apis.includes(api));

@@ -14,17 +14,16 @@ import { Injection } from "./injection.js";
 import type { Consumers } from "./polling.js";
 import type { Sweep } from "./settings.js";
 import type { Evidence } from "./verdict.js";
+import { type Target, type Workload, writesByTopic } from "./workload.js";
 
 const OUTPUT_LINES_SHOWN = 20;
 
-export interface Run extends Evidence {
+export interface Run extends Evidence, Workload {
   fault: Fault | undefined;
   cluster: Cluster;
   command: Outcome;
   check: Outcome | undefined;
   seconds: number;
-  /** How many responses had records. */
-  deliveries: number;
   /** At its end. Undefined unless the sweep is strict, and the command a service. */
   polling: Consumers | undefined;
   /** Empty unless the fault has happened. */
@@ -88,6 +87,9 @@ async function execute(
     deliveries: engine.deliveries(),
     recordedFindings: engine.findings(),
     endUs: engine.timelineUs(),
+    // Only the first run is planned from.
+    topics: fault ? [] : await topicsOf(sweep, cluster, requests),
+    unrepeatedError: await injection?.unrepeatedError(),
   };
 
   let check;
@@ -114,4 +116,10 @@ async function execute(
     hadError,
     isHit: injection?.isHit ?? false,
   };
+}
+
+async function topicsOf(sweep: Sweep, cluster: Cluster, requests: Map<string, number>): Promise<Target[]> {
+  const logged = (await cluster.requests({ api: "Produce" })).map(({ topics }) => topics);
+  const declared = sweep.cluster.topics.map(({ name }) => name);
+  return writesByTopic(requests.get("Produce") ?? 0, logged, declared);
 }

@@ -29,7 +29,15 @@ export interface Summary {
   incomplete: string | null;
   /** How many faults were beyond `--runs`. */
   leftOut: number;
+  /** Of the faults that the first run makes possible. `null` with `--only`, which has no first run. */
+  coverage: Coverage | null;
   runs: RunResult[];
+}
+
+interface Coverage {
+  /** How many have happened. One that matched no request does not count. */
+  tried: number;
+  possible: number;
 }
 
 type Print = (text: string) => void;
@@ -69,7 +77,8 @@ export async function runSweep(sweep: Sweep, print: Print): Promise<Summary> {
   const runs = [...(first ? [first] : []), ...tried].map(({ result }) => result);
   const incomplete = gapIn(tried, first?.verdict, sweep) ?? untriedKind(all, faults) ?? null;
   const passed = !incomplete && runs.every(({ passed }) => passed);
-  const summary = { passed, incomplete, leftOut: all.length - faults.length, runs };
+  const coverage = sweep.only ? null : { tried: runs.filter(({ hit }) => hit).length, possible: all.length };
+  const summary = { passed, incomplete, leftOut: all.length - faults.length, coverage, runs };
   printSummary(sweep, summary, first?.verdict, tried, print);
   return summary;
 }
@@ -86,7 +95,7 @@ function runOnce(sweep: Sweep, fault: Fault | undefined, baseline: Run | undefin
 
 function printSummary(
   sweep: Sweep,
-  { passed, incomplete, leftOut }: Summary,
+  { passed, incomplete, leftOut, coverage }: Summary,
   first: Verdict | undefined,
   tried: Tried[],
   print: Print,
@@ -94,18 +103,25 @@ function printSummary(
   const { findings = [], harm = [] } = first ?? {};
   const failed = tried.filter(({ result, verdict }) => result.hit && verdict.status === "failed").length;
   const stopped = tried.filter(({ verdict }) => verdict.hasStoppedConsumer).length;
-  const orStopped = sweep.isStrict && stopped > 0 ? " or stopped a consumer" : "";
-  const effect = sweep.check === undefined ? "caused a finding or a failure" : `made the check fail${orStopped}`;
-  if (tried.length > 0) print(`${failed} of ${counted(tried.length, "fault")} ${effect}.`);
+  const movedBack = tried.filter(({ verdict }) => verdict.harm.includes("commit-moved-back")).length;
+  const effects = [sweep.check === undefined ? "caused a finding or a failure" : "made the check fail"];
+  if (sweep.check !== undefined && sweep.isStrict) {
+    if (stopped > 0) effects.push("stopped a consumer");
+    if (movedBack > 0) effects.push("moved a committed offset back");
+  }
+  if (tried.length > 0) print(`${failed} of ${counted(tried.length, "fault")} ${effects.join(" or ")}.`);
   const unreached = tried.filter(({ result }) => !result.hit).length;
   if (unreached > 0 && !sweep.only)
     print(`${counted(unreached, "fault")} matched no request, because the runs differ.`);
-  if (leftOut > 0) print(`Left out ${counted(leftOut, "fault")}. --runs ${sweep.runsMax + leftOut} tries all.`);
+  if (coverage && coverage.possible > 0)
+    print(describeCoverage(coverage) + (leftOut > 0 ? ` --runs ${coverage.possible} tries all.` : ""));
   if (incomplete) print(`The sweep is incomplete: ${incomplete}`);
   if (passed && sweep.check === undefined && findings.length + harm.length === 0)
     print(`${noFindings.en}\n${OWN_CHECK}`);
   if (passed && stopped > 0)
     print(`${counted(stopped, "fault")} stopped a consumer of the service. Pass --strict to fail the sweep on that.`);
+  if (passed && !sweep.isStrict && movedBack > 0)
+    print(`${counted(movedBack, "fault")} moved a committed offset back. Pass --strict to fail the sweep on that.`);
   if (harm.length > 0) {
     const consequence = sweep.isStrict ? "That fails the sweep." : "Pass --strict to fail the sweep on that.";
     print(`The run without a fault has harm: ${harm.join(", ")}. ${consequence}`);
@@ -113,6 +129,13 @@ function printSummary(
   const others = KINDS.filter((kind) => !sweep.kinds.includes(kind));
   if (others.length > 0 && !sweep.only)
     print(`Kinds of fault that were not tried: ${others.join(", ")}. --faults all tries every kind that applies.`);
+}
+
+/** It rounds down, so that only a sweep of all faults says 100%. */
+function describeCoverage({ tried, possible }: Coverage): string {
+  const percent = Math.floor((100 * tried) / possible);
+  const share = percent === 0 && tried > 0 ? "under 1%" : `${percent}%`;
+  return `Tried ${tried} of ${counted(possible, "possible fault")} (${share}).`;
 }
 
 /** Throws unless the run without a fault can be swept. */
@@ -138,10 +161,10 @@ function checkFirst({ apis, isService }: Sweep, { command, check, requests }: Ru
     throw new UsageError(`--api ${absent}: the command sent only ${sent.sort().join(", ")}${didYouMean(absent, sent)}`);
 }
 
-function plan({ kinds, unavailable, apis, runsMax }: Sweep, { requests, deliveries }: Run, print: Print): Fault[] {
+function plan({ kinds, unavailable, apis, runsMax }: Sweep, first: Run, print: Print): Fault[] {
   const available = kinds.filter((kind) => !unavailable.has(kind));
-  const all = planFaults(available, requests, apis, deliveries);
-  const count = [...new Set(all.map(({ api }) => api))].reduce((sum, api) => sum + (requests.get(api) ?? 0), 0);
+  const all = planFaults(available, first, apis);
+  const count = [...new Set(all.map(({ api }) => api))].reduce((sum, api) => sum + (first.requests.get(api) ?? 0), 0);
   console.error(
     `Trying ${Math.min(all.length, runsMax)} of ${counted(all.length, "fault")} on ${counted(count, "request")}`,
   );

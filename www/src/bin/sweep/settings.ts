@@ -1,6 +1,7 @@
 // What the command line of a sweep asks for.
 
-import type { ClusterOptions, ListenOptions } from "../../cluster/types.js";
+import type { ListenOptions } from "../../cluster/types.js";
+import type { clusterOptions } from "../cluster-options.js";
 import type { Fault, Kind } from "./fault.js";
 
 export interface Sweep {
@@ -10,13 +11,13 @@ export interface Sweep {
   check: string | undefined;
   /** The command never exits by itself. */
   isService: boolean;
-  /** Harm fails the first run too, and a stopped consumer fails a run despite its check. */
+  /** Harm fails the first run too, and a stopped consumer or a commit that moved back fails a run despite its check. */
   isStrict: boolean;
   idleMs: number;
   timeoutMs: number;
   /** How long a `slow` fault lasts. */
   delayMs: number;
-  cluster: ClusterOptions;
+  cluster: ReturnType<typeof clusterOptions>;
   addresses: ListenOptions;
   kinds: Kind[];
   /** The kinds that this system or cluster cannot have, each with the reason. */

@@ -11,7 +11,8 @@ const EXPECTED: Record<Kind, Finding["kind"][]> = {
   request: [],
   crash: ["open-transaction"],
   shutdown: ["open-transaction"],
-  slow: ["member-timed-out", "fetched-again", "open-transaction", "producer-fenced"],
+  // A delayed commit can arrive after those that the client has sent on a new connection.
+  slow: ["member-timed-out", "fetched-again", "open-transaction", "producer-fenced", "commit-moved-back"],
   reject: ["open-transaction"],
   rebalance: ["member-timed-out", "fetched-again", "producer-fenced"],
   failover: ["member-timed-out", "fetched-again"],
@@ -44,6 +45,8 @@ export interface Evidence extends Examination {
   activeGroups: number;
   /** How many of its consumers no longer polled then. Known only in a strict sweep of a service. */
   stoppedConsumers: number;
+  /** The error that the fault injected, if the command sent no later request of that API. */
+  unrepeatedError: string | undefined;
 }
 
 export interface Verdict {
@@ -69,10 +72,13 @@ export function judge(run: Evidence, baseline?: Evidence): Verdict {
   }
   const findings = fault ? addedHarm(run, fault.kind, baseline?.findings ?? []) : run.findings;
   // Past a limit, the traffic may be out of date too.
-  const unfinished = command.failure || run.incomplete ? undefined : unfinishedWork(run, baseline, findings);
+  const canCountWork = !command.failure && !run.incomplete;
+  const lagging = canCountWork ? laggingConsumer(run, baseline) : undefined;
+  const unfinished = lagging ?? (canCountWork ? missingRecords(run, baseline, findings) : undefined);
   const harm = new Set<string>(findings.flatMap(({ kind, severity }) => (severity === "harm" ? kind : [])));
   const stopped = stoppedConsumer(run, baseline);
   if (unfinished || stopped) harm.add("unfinished-work");
+  const isStalled = lagging !== undefined || (stopped !== undefined && run.stoppedConsumers > 0);
 
   const copies = harm.has("duplicate") ? undefined : addedCopies(run, baseline);
   // A heartbeat has more copies just because the run is longer.
@@ -81,8 +87,15 @@ export function judge(run: Evidence, baseline?: Evidence): Verdict {
 
   const isCheckAlone = fault !== undefined && check !== undefined;
   const harmFails = fault ? !check : run.isStrict;
+  // A command that the sweep killed at its timeout may have been about to fetch the records again.
+  const hasMovedBack = harm.has("commit-moved-back") && !command.failure;
+  // These harm only the next record or the next start, which a check does not see.
+  const hasLaterHarm = Boolean(stopped) || hasMovedBack;
   const hasFailed =
-    check?.failure || (command.failure && !isCheckAlone) || (harmFails && harm.size > 0) || (run.isStrict && stopped);
+    check?.failure ||
+    (command.failure && !isCheckAlone) ||
+    (harmFails && harm.size > 0) ||
+    (run.isStrict && hasLaterHarm);
   const gaps = [
     missingWork(run),
     run.ignoredSigterm && NO_SHUTDOWN,
@@ -99,6 +112,7 @@ export function judge(run: Evidence, baseline?: Evidence): Verdict {
     command.failure && `The command ${command.failure}.`,
     unfinished,
     stopped,
+    !command.failure && isStalled && stallAdvice(run),
     !repeatsValues && copies && `${copies} A send that timed out can still succeed, so leave retries to the producer.`,
   ].flatMap((failure) => failure || []);
   const status = hasFailed ? "failed" : gaps.length > 0 ? "incomplete" : "passed";
@@ -139,15 +153,10 @@ function missingWork({ requests, traffic: { written, uncommitted, fetched }, che
   return written + fetched === 0 ? "The command wrote and fetched no record." : undefined;
 }
 
-function unfinishedWork(run: Evidence, baseline: Evidence | undefined, findings: Finding[]): string | undefined {
-  // A test may read only part of a topic.
-  if (!run.isHit) return run.isService ? laggingConsumer(run, baseline) : undefined;
-  const isLossFound = findings.some(({ kind }) => kind === "lost" || kind === "rejected");
-  return laggingConsumer(run, baseline) ?? (isLossFound ? undefined : missingRecords(run, baseline));
-}
-
 /** Compares the numbers of groups, because tests often choose random names. */
 function laggingConsumer(run: Evidence, baseline: Evidence | undefined): string | undefined {
+  // A test may read only part of a topic.
+  if (!run.isHit && !run.isService) return undefined;
   const caughtUp = ({ traffic }: Evidence): number => traffic.consumers.filter(({ lag }) => lag === 0).length;
   const consumed = ({ traffic }: Evidence): number => traffic.consumers.reduce((sum, one) => sum + one.consumed, 0);
   if (caughtUp(run) >= (baseline ? caughtUp(baseline) : run.traffic.consumers.length)) return undefined;
@@ -156,8 +165,17 @@ function laggingConsumer(run: Evidence, baseline: Evidence | undefined): string 
   const lagging = run.traffic.consumers.flatMap(({ group, lag }) =>
     lag > 0 ? `${group ? `Group ${group}` : "A consumer"} stopped with a lag of ${counted(lag, "record")}.` : [],
   );
-  const advice = run.isService ? " If it only needs more time, raise --idle." : "";
-  return (lagging.join(" ") || "A consumer of the run without a fault never started.") + advice;
+  return lagging.join(" ") || "A consumer of the run without a fault never started.";
+}
+
+/** What to do about a consumer that has lag or no longer polls. */
+function stallAdvice({ fault, unrepeatedError, isService }: Evidence): string | undefined {
+  if (!fault || !unrepeatedError) return isService ? "If the service only needs more time, raise --idle." : undefined;
+
+  const evidence = `The command did not repeat the ${fault.api} request that failed with ${unrepeatedError}.`;
+  if (fault.api === "OffsetFetch" && unrepeatedError === "NOT_COORDINATOR")
+    return `${evidence} librdkafka never does, however long it waits. It reports the error to the application, which must exit or subscribe again.`;
+  return isService ? `${evidence} If it waits long before a retry, raise --idle.` : evidence;
 }
 
 /** The service would miss the next record. A check cannot see that if all input came before the fault. */
@@ -166,7 +184,7 @@ function stoppedConsumer(run: Evidence, baseline: Evidence | undefined): string 
   if (run.activeGroups < (baseline?.activeGroups ?? Number(JOINS.some((api) => run.requests.has(api)))))
     return "A consumer of the service stopped, and did not join its group again.";
   return run.stoppedConsumers > 0
-    ? `${counted(run.stoppedConsumers, "consumer")} of the service stopped polling. If the service only needs more time, raise --idle.`
+    ? `${counted(run.stoppedConsumers, "consumer")} of the service stopped polling.`
     : undefined;
 }
 
@@ -193,7 +211,9 @@ function addedOutput(run: Evidence, baseline: Evidence | undefined): string | un
 }
 
 /** A lower count alone proves nothing, because a producer may send for a fixed time. */
-function missingRecords(run: Evidence, baseline: Evidence | undefined): string | undefined {
+function missingRecords(run: Evidence, baseline: Evidence | undefined, findings: Finding[]): string | undefined {
+  const isLossFound = findings.some(({ kind }) => kind === "lost" || kind === "rejected");
+  if (!run.isHit || isLossFound) return undefined;
   // A restarted process may send its last records again with other values. Only a first run's count tells.
   if (baseline ? delivered(run) >= delivered(baseline) : run.restarts > 0) return undefined;
   const dropped = run.traffic.dropped - (baseline?.traffic.dropped ?? 0);
