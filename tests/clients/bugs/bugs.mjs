@@ -152,7 +152,132 @@ const neverResumes = (bug) =>
     if (!bug) setTimeout(() => consumer.resume([{ topic: "orders" }]), 2_000);
   });
 
+const ORDERS = Array.from({ length: 10 }, (_, index) => `order-${index}`);
+/** It belongs in the topic `dead`. */
+const INVALID_ORDER = "order-6";
+
+/** Returns a function that writes orders to a topic. */
+async function connectProducer({ acks = -1 } = {}) {
+  const producer = kafka.producer();
+  await producer.connect();
+  return (topic, ...orders) =>
+    producer.send({ topic, acks, messages: orders.map((order) => ({ key: order, value: order })) });
+}
+
+/** A service that exits after any error, so that it is restarted. `handle` gets each order, and a function that commits it. */
+async function handleOrders(handle) {
+  const consumer = await subscribe();
+  consumer.on(consumer.events.CRASH, () => process.exit(1));
+  await consumer.run({
+    autoCommit: false,
+    eachMessage: ({ topic, partition, message }) =>
+      handle(String(message.value), () =>
+        consumer.commitOffsets([{ topic, partition, offset: String(BigInt(message.offset) + 1n) }]),
+      ),
+  });
+}
+
+/** Checks the result of each invoice, but only logs the failure of a dead letter. */
+async function ignoredDeadLetter(bug) {
+  const send = await connectProducer();
+  await handleOrders(async (order, commit) => {
+    if (order !== INVALID_ORDER) await send("invoices", order);
+    else if (bug) await send("dead", order).catch(console.error);
+    else await send("dead", order);
+    await commit();
+  });
+}
+
+/** Commits an invalid order at once, and writes its dead letter afterwards. */
+async function commitBeforeDeadLetter(bug) {
+  const send = await connectProducer();
+  await handleOrders(async (order, commit) => {
+    if (bug && order === INVALID_ORDER) await commit();
+    await send(order === INVALID_ORDER ? "dead" : "invoices", order);
+    await commit();
+  });
+}
+
+/** A job whose second producer, for dead letters, has acks=1. */
+async function deadLettersWithAcksOne(bug) {
+  const send = await connectProducer();
+  const sendDeadLetter = await connectProducer({ acks: bug ? 1 : -1 });
+  for (const order of ORDERS) await (order === INVALID_ORDER ? sendDeadLetter("dead", order) : send("invoices", order));
+  process.exit();
+}
+
+/** A service that passes each fetched batch to `handle`, commits when that returns, and exits after an error. */
+async function handleBatches(handle) {
+  const consumer = await subscribe();
+  consumer.on(consumer.events.CRASH, () => process.exit(1));
+  await consumer.run({
+    autoCommit: false,
+    async eachBatch({ batch: { topic, partition, messages } }) {
+      await handle(messages.map(({ value }) => String(value)));
+      await consumer.commitOffsets([{ topic, partition, offset: String(BigInt(messages.at(-1).offset) + 1n) }]);
+    },
+  });
+}
+
+/** Takes a batch for a success if some of its orders were sent before an error. */
+async function partialBatch(bug) {
+  const send = await connectProducer();
+  await handleBatches(async (orders) => {
+    for (const [index, order] of orders.entries()) {
+      try {
+        await send("invoices", order);
+      } catch (error) {
+        if (bug && index > 0) return;
+        throw error;
+      }
+    }
+  });
+}
+
+/** Sends three orders at a time, and the remainder in a clean-up that only logs its errors. */
+async function ignoredRemainder(bug) {
+  const send = await connectProducer();
+  await handleBatches(async (orders) => {
+    while (orders.length >= 3) await send("invoices", ...orders.splice(0, 3));
+    if (orders.length === 0) return;
+    const sent = send("invoices", ...orders);
+    await (bug ? sent.catch(console.error) : sent);
+  });
+}
+
+/** Repeats a failed commit when it stops. The twin forgets it once a later commit has succeeded. */
+async function staleCommit(bug) {
+  let failed;
+  const consumer = kafka.consumer({ groupId: "shop", maxWaitTimeInMs: 200 });
+  consumer.on(consumer.events.CRASH, () => process.exit(1));
+  process.once("SIGTERM", async () => {
+    if (failed) await consumer.commitOffsets([failed]);
+    await consumer.disconnect();
+    process.exit(0);
+  });
+  await consumer.subscribe({ topic: "orders", fromBeginning: true });
+  await consumer.run({
+    autoCommit: false,
+    async eachMessage({ topic, partition, message }) {
+      await charge(message.value, message.key);
+      const next = { topic, partition, offset: String(BigInt(message.offset) + 1n) };
+      try {
+        await consumer.commitOffsets([next]);
+        if (!bug) failed = undefined;
+      } catch {
+        failed = next;
+      }
+    },
+  });
+}
+
 const APPLICATIONS = {
+  "ignored-dead-letter": ignoredDeadLetter,
+  "commit-before-dead-letter": commitBeforeDeadLetter,
+  "dead-letters-with-acks-1": deadLettersWithAcksOne,
+  "partial-batch": partialBatch,
+  "ignored-remainder": ignoredRemainder,
+  "stale-commit": staleCommit,
   "marks-before-processing": marksBeforeProcessing,
   "exits-before-delivery": exitsBeforeDelivery,
   "stopped-consumer": stoppedConsumer,

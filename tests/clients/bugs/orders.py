@@ -41,10 +41,17 @@ def require_once(verb, orders):
         sys.exit("\n".join(wrong))
 
 
-def invoices():
+def require_written(topics):
+    written = {order for topic in topics for order in read(topic)}
+    missing = [f"{order} is in no topic" for order in ORDERS if order not in written]
+    if missing:
+        sys.exit("\n".join(missing))
+
+
+def read(topic):
     settings = {"group.id": "check", "enable.auto.commit": False, "enable.partition.eof": True, "fetch.wait.max.ms": 10}
     consumer = Consumer({**CLIENT, **settings, "isolation.level": "read_committed"})
-    consumer.assign([TopicPartition("invoices", 0, 0)])
+    consumer.assign([TopicPartition(topic, 0, 0)])
     while not (message := consumer.poll()).error():
         yield message.value().decode()
     consumer.close()
@@ -57,6 +64,7 @@ COMMANDS = {
     "seed-twice": lambda: seed(ORDERS * 2),
     "seed-with-abort": seed_with_abort,
     "charged-once": lambda: require_once("charged", (name.split(".")[0] for name in os.listdir("charges"))),
-    "invoiced-once": lambda: require_once("invoiced", invoices()),
+    "invoiced-once": lambda: require_once("invoiced", read("invoices")),
+    "invoiced-or-dead": lambda: require_written(["invoices", "dead"]),
 }
 COMMANDS[sys.argv[1]]()

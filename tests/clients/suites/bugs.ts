@@ -9,7 +9,9 @@ import type { Command } from "../harness/program.ts";
 import type { Context } from "../harness/suite.ts";
 import { javaClientClassPath, pythonWith } from "../installed.mjs";
 
-const TIMEOUT_MS = 300_000;
+const TIMEOUT_MS = 600_000;
+/** With these, the default 30 runs must reach the bug by themselves. */
+const DEFAULT_PLAN = "--topic orders:1 --topic invoices:1 --topic dead:1 --faults all --idle 1 --delay 1";
 
 const source = (file: string) => join(import.meta.dirname, "../bugs", file);
 const python = (file: string): Command => [pythonWith("confluent-kafka"), "-u", source(file)];
@@ -149,6 +151,48 @@ export const BUGS: Record<string, Case> = {
     options: "--topic orders:1 --service --idle 1 --faults crash --runs 2",
     setup: "seed",
     evidence: { fault: null, text: /a lag of 1 record/ },
+  },
+  "ignored-dead-letter": {
+    language: "node",
+    options: `${DEFAULT_PLAN} --service`,
+    setup: "seed",
+    check: "invoiced-or-dead",
+    evidence: { fault: "reject", text: /order-6 is in no topic/ },
+  },
+  "commit-before-dead-letter": {
+    language: "node",
+    options: `${DEFAULT_PLAN} --service`,
+    setup: "seed",
+    check: "invoiced-or-dead",
+    evidence: { fault: "crash", text: /order-6 is in no topic/ },
+  },
+  "dead-letters-with-acks-1": {
+    language: "node",
+    options: DEFAULT_PLAN,
+    setup: "seed",
+    check: "invoiced-or-dead",
+    evidence: { fault: "failover", text: /order-6 is in no topic/ },
+  },
+  "ignored-remainder": {
+    language: "node",
+    options: `${DEFAULT_PLAN} --service`,
+    setup: "seed",
+    check: "invoiced-or-dead",
+    evidence: { fault: "reject", text: /order-9 is in no topic/ },
+  },
+  "partial-batch": {
+    language: "node",
+    options: `${DEFAULT_PLAN} --service`,
+    setup: "seed",
+    check: "invoiced-or-dead",
+    evidence: { fault: "reject", text: /is in no topic/ },
+  },
+  "stale-commit": {
+    language: "node",
+    options: `${DEFAULT_PLAN} --service`,
+    setup: "seed",
+    check: "charged-once",
+    evidence: { fault: "reject", finding: "commit-moved-back" },
   },
 };
 
