@@ -32,7 +32,7 @@ jobs:
           node-version: 20
       - run: npm run release -- ${{ matrix.asset }} ${{ matrix.options }} --tag "$GITHUB_REF_NAME"
         shell: bash
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.asset }}-${{ matrix.os }}
           path: target/assets
@@ -44,7 +44,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v6
+      - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
       - run: gh release create "$GITHUB_REF_NAME" ./steplog-* --verify-tag --generate-notes
