@@ -39,4 +39,5 @@ mod support;
 mod testing;
 mod tools;
 mod trace_command;
+mod user_files;
 mod verdicts;

@@ -39,6 +39,7 @@ pub mod shell;
 pub mod simulation;
 pub mod testing;
 mod text;
+mod user_file;
 
 #[doc(hidden)]
 pub use self::run_mode as place;

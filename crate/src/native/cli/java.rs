@@ -1,5 +1,6 @@
 //! `steplog java`: an experiment's client programs, or a fragment of Java, as whole source files.
 
+use std::io;
 use std::path::{Path, PathBuf};
 
 use super::knobs::Knobs;
@@ -10,6 +11,7 @@ use crate::experiment::{Client, ClientKind, Experiment};
 use crate::java::Source;
 use crate::message::Language;
 use crate::native::experiment::compile_java;
+use crate::native::user_file;
 use crate::ordered::BTreeMap;
 use crate::spelling::did_you_mean;
 
@@ -105,33 +107,49 @@ fn write(directory: &Path, files: &[Source]) -> Result<(), Outcome> {
     }
     for file in files {
         let path = path_of(file);
-        let written = std::fs::create_dir_all(directory)
-            .and_then(|()| keep_if_edited(&path, &file.text))
-            .and_then(|()| std::fs::write(&path, with_checksum(&file.text)));
+        let written = std::fs::create_dir_all(directory).and_then(|()| write_program(&path, &file.text));
         written.map_err(|error| Outcome::failed(&format!("cannot write {}", path.display()), error))?;
         print(&format!("{}\n", path.display()));
     }
     Ok(())
 }
 
+fn write_program(path: &Path, program: &str) -> io::Result<()> {
+    let backup = copy_if_edited(path, program)
+        .map_err(|error| io::Error::other(format!("cannot keep a copy of it: {error}. The file is unchanged.")))?;
+    let result = user_file::write(path, with_checksum(program).as_bytes());
+    match (backup, &result) {
+        (Some(backup), Ok(())) => {
+            remark(&format!("{} may have been edited, so it is kept as {}", path.display(), backup.display()));
+        }
+        // The file still has the edits.
+        (Some(backup), Err(_)) => _ = std::fs::remove_file(backup),
+        (None, _) => {}
+    }
+    result
+}
+
 fn with_checksum(program: &str) -> String {
     format!("{program}{CHECKSUM}{:08x}\n", crc32c::crc32c(program.as_bytes()))
 }
 
-/// Renames a file that `program` would replace, unless its checksum shows that nobody has edited it.
-fn keep_if_edited(path: &Path, program: &str) -> std::io::Result<()> {
-    if !path.try_exists()? {
-        return Ok(());
+/// Copies a file that `program` would replace, unless its checksum shows that nobody has edited it. Returns the copy.
+fn copy_if_edited(path: &Path, program: &str) -> io::Result<Option<PathBuf>> {
+    if !path.is_file() {
+        return Ok(None);
     }
     let text = String::from_utf8_lossy(&std::fs::read(path)?).into_owned();
     if text == program || text.rsplit_once(CHECKSUM).is_some_and(|(written, _)| with_checksum(written) == text) {
-        return Ok(());
+        return Ok(None);
     }
+
     let mut names = (1..=u32::MAX).map(|number| path.with_added_extension(format!("{number}.bak")));
-    let backup = names.find(|name| name.symlink_metadata().is_err()).ok_or(std::io::ErrorKind::AlreadyExists)?;
-    std::fs::rename(path, &backup)?;
-    remark(&format!("{} may have been edited, so it is kept as {}", path.display(), backup.display()));
-    Ok(())
+    let backup = names.find(|name| name.symlink_metadata().is_err()).ok_or(io::ErrorKind::AlreadyExists)?;
+    if let Err(error) = std::fs::copy(path, &backup) {
+        let _ = std::fs::remove_file(&backup);
+        return Err(error);
+    }
+    Ok(Some(backup))
 }
 
 /// Whether a file exists that has neither the first line of a generated program nor a checksum.

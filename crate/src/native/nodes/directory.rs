@@ -1,9 +1,20 @@
-//! Temporary directories for the data of nodes and runs.
+//! Directories for the data of nodes and runs.
 
 use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::native::file_disk::remove_directory;
+
+/// Refuses a directory that `log.dirs` cannot name. A node would write to other directories instead.
+pub fn check_data_directory(directory: &Path) -> io::Result<()> {
+    let absolute = std::path::absolute(directory)?;
+    let problem = match absolute.to_str() {
+        None => "is not valid UTF-8, which log.dirs must be",
+        Some(path) if path.contains(',') => "has a comma, which separates directories in log.dirs",
+        Some(_) => return Ok(()),
+    };
+    Err(io::Error::new(io::ErrorKind::InvalidInput, format!("the path {} {problem}", absolute.display())))
+}
 
 /// Removed when it is dropped.
 #[derive(Debug)]
@@ -14,6 +25,10 @@ pub struct TemporaryDirectory {
 impl TemporaryDirectory {
     pub fn create(name: &str) -> io::Result<TemporaryDirectory> {
         let parent = std::env::temp_dir();
+        let variable = if cfg!(windows) { "TMP" } else { "TMPDIR" };
+        check_data_directory(&parent)
+            .map_err(|error| io::Error::new(error.kind(), format!("{error}. Set {variable} to another directory.")))?;
+
         // An experiment may be named by a path.
         let name: String = name.chars().filter(|c| c.is_alphanumeric() || *c == '-').take(40).collect();
         let mut attempt = 0;

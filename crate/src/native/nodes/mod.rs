@@ -10,6 +10,6 @@ mod process;
 pub mod topology;
 pub mod wait;
 
-pub use directory::TemporaryDirectory;
+pub use directory::{TemporaryDirectory, check_data_directory};
 pub use ports::{Ports, choose_port};
 pub use process::{NodeProcess, ProcessEvent};

@@ -13,6 +13,7 @@ use crate::native::cli::BIND_ADVICE;
 use crate::native::nodes::Ports;
 use crate::native::nodes::topology::{MANAGED_KEYS, Roles, keys, listeners, with_role};
 use crate::native::server_settings::{Sources, UnknownKey};
+use crate::native::user_file;
 
 /// A port for every listener.
 pub fn ports(roles: &Roles, clients: ClientAddresses, has_proxy: bool) -> Result<Ports, Outcome> {
@@ -94,7 +95,7 @@ pub fn write(
         let set = set.iter().filter_map(|argument| argument.split_once('='));
         keys.extend(set.map(|(key, value)| (key.trim().to_owned(), value.to_owned())));
         let file = file_of(id);
-        std::fs::write(&file, properties::write(&keys)).map_err(|error| failed(&file, error))?;
+        user_file::write(&file, properties::write(&keys).as_bytes()).map_err(|error| failed(&file, error))?;
         Ok((*id, Properties { file, config, unknown_keys, cluster_id: cluster_id.clone() }))
     });
     written.collect()

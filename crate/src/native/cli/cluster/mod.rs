@@ -19,7 +19,7 @@ use super::{Outcome, memory_limit, print, topics};
 use crate::commands::topic_option::DEFAULT_REPLICAS;
 use crate::disk::DiskError;
 use crate::gateway::AddressOptions;
-use crate::native::nodes::{TemporaryDirectory, topology};
+use crate::native::nodes::{TemporaryDirectory, check_data_directory, topology};
 use crate::native::os::{Signal, StopSignals};
 use crate::native::{file_disk, logging, text};
 use crate::node::NewTopic;
@@ -99,6 +99,10 @@ async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
     let set: Vec<String> = timeouts.chain(arguments.set).chain(arguments.memory_limit.setting()).collect();
     for topic in topics.iter_mut().filter(|topic| topic.replication_factor == DEFAULT_REPLICAS) {
         topic.replication_factor = i16::try_from(brokers).unwrap_or(REPLICAS).min(REPLICAS);
+    }
+    if let Some(directory) = &directory {
+        check_data_directory(directory)
+            .map_err(|error| Outcome::Wrong(format!("{error}. Choose another --directory.")))?;
     }
     let temporary = directory.is_none().then(|| TemporaryDirectory::create("cluster")).transpose();
     let temporary = temporary.map_err(|error| Outcome::failed("cannot create a temporary directory", error))?;

@@ -1,13 +1,12 @@
 //! `steplog new`: writes a lesson to start from. The npm package has the same templates and schema.
 
-use std::fs::{self, File};
-use std::io::{ErrorKind, Write};
+use std::fs;
 use std::path::Path;
 
 use super::{Outcome, print_output};
 use crate::commands::new_lesson::NewLesson;
 use crate::message::Language;
-use crate::native::experiment;
+use crate::native::{experiment, user_file};
 
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
@@ -35,12 +34,11 @@ pub fn execute(Arguments { name, from, lang }: Arguments) -> Result<(), Outcome>
 }
 
 fn create(path: &str, text: &str) -> Result<Option<String>, String> {
-    Path::new(path).parent().map_or(Ok(()), fs::create_dir_all).map_err(|error| error.to_string())?;
-    match File::create_new(path).and_then(|mut file| file.write_all(text.as_bytes())) {
-        Ok(()) => Ok(None),
-        Err(error) if error.kind() == ErrorKind::AlreadyExists => {
-            Ok(Some(Path::new(path).is_file().then(|| fs::read_to_string(path).ok()).flatten().unwrap_or_default()))
-        }
-        Err(error) => Err(error.to_string()),
+    let path = Path::new(path);
+    if path.symlink_metadata().is_ok() {
+        return Ok(Some(path.is_file().then(|| fs::read_to_string(path).ok()).flatten().unwrap_or_default()));
     }
+    path.parent().map_or(Ok(()), fs::create_dir_all).map_err(|error| error.to_string())?;
+    user_file::write(path, text.as_bytes()).map_err(|error| error.to_string())?;
+    Ok(None)
 }

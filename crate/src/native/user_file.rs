@@ -1,0 +1,69 @@
+//! Writes a file of the user's, so that a failure leaves it as it was.
+
+use std::fs::{self, File, Permissions};
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+
+use super::{os, random_seed};
+
+/// Linux follows as many.
+const LINKS_MAX: usize = 40;
+
+/// Writes a complete new file beside `path`, and then renames it. A symbolic link stays, and an existing file keeps its
+/// mode. The error says what has become of the file, and the caller names it.
+pub(super) fn write(path: &Path, contents: &[u8]) -> io::Result<()> {
+    write_and_rename(path, contents).map_err(|error| {
+        let outcome = if path.exists() { "The file is unchanged." } else { "The file was not created." };
+        io::Error::new(error.kind(), format!("{error}. {outcome}"))
+    })
+}
+
+fn write_and_rename(path: &Path, contents: &[u8]) -> io::Result<()> {
+    let target = follow_links(path)?;
+    let permissions = permissions_to_keep(&target)?;
+
+    let temporary = target.with_file_name(format!(".steplog-{:016x}.tmp", random_seed()));
+    let file = File::create_new(&temporary)?;
+    let result = fill(file, contents, permissions).and_then(|()| os::rename(&temporary, &target));
+    if result.is_err() {
+        // The first error is the one to report.
+        let _ = fs::remove_file(&temporary);
+    }
+    result
+}
+
+/// Unlike `canonicalize`, it also follows a link whose target does not exist yet.
+fn follow_links(path: &Path) -> io::Result<PathBuf> {
+    let mut path = path.to_owned();
+    for _ in 0..LINKS_MAX {
+        if !path.is_symlink() {
+            return Ok(path);
+        }
+        let target = fs::read_link(&path)?;
+        path.pop();
+        path.push(target);
+    }
+    Err(io::Error::other("too many levels of symbolic links"))
+}
+
+/// `None` if there is no file yet.
+fn permissions_to_keep(path: &Path) -> io::Result<Option<Permissions>> {
+    if !path.try_exists()? {
+        return Ok(None);
+    }
+    if !path.is_file() {
+        return Err(io::Error::other("it is not a regular file"));
+    }
+    // A rename would replace even a file that the user may not write.
+    let file = File::options().write(true).open(path)?;
+    Ok(Some(file.metadata()?.permissions()))
+}
+
+fn fill(mut file: File, contents: &[u8], permissions: Option<Permissions>) -> io::Result<()> {
+    if let Some(permissions) = permissions {
+        file.set_permissions(permissions)?;
+    }
+    file.write_all(contents)?;
+    // Some file systems report a full disk only here.
+    file.sync_all()
+}
