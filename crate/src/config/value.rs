@@ -69,14 +69,7 @@ fn invalid_value(key: &str, value: &str, why: Message) -> Message {
 
 /// Validates a value, as `ConfigDef.parseType` and the key's validator do. Returns the value in canonical form.
 pub fn check(key: &Key, value: &str) -> Result<String, ConfigError> {
-    let mut parsed = canonical(key.kind, value).map_err(|why| invalid(key.name, value, why))?;
-    if key.kind == Type::List && key.valid != "-" {
-        // Remove duplicates, keeping the first occurrence.
-        let mut elements = list(&parsed);
-        let mut seen = BTreeSet::new();
-        elements.retain(|element| seen.insert(*element));
-        parsed = elements.join(",");
-    }
+    let parsed = parse(key, value).map_err(|why| invalid(key.name, value, why))?;
     check_valid(key, &parsed)?;
     Ok(parsed)
 }
@@ -86,7 +79,28 @@ pub(super) fn check_all(table: Table, configs: &BTreeMap<String, String>) -> Res
     configs.iter().try_for_each(|(name, value)| table.find(name).map_or(Ok(()), |key| check(&key, value).map(drop)))
 }
 
-/// The value in canonical form, as DescribeConfigs returns it.
+/// The key's value as DescribeConfigs returns it.
+pub(crate) fn described_value(key: &Key, value: &str) -> String {
+    parse(key, value).unwrap_or_else(|_| value.to_string())
+}
+
+/// `ConfigDef.parseValue`. A list whose validator is a `ValidList` keeps only the first of equal elements.
+fn parse(key: &Key, value: &str) -> Result<String, &'static str> {
+    let parsed = canonical(key.kind, value)?;
+    if !has_list_validator(key) {
+        return Ok(parsed);
+    }
+    let mut elements = list(&parsed);
+    let mut seen = BTreeSet::new();
+    elements.retain(|element| seen.insert(*element));
+    Ok(elements.join(","))
+}
+
+fn has_list_validator(key: &Key) -> bool {
+    key.kind == Type::List && matches!(key.valid.split(':').next(), Some("in" | "in!" | "IN" | "list" | "list!"))
+}
+
+/// A value of this type in canonical form.
 pub fn shown(kind: Type, value: &str) -> String {
     canonical(kind, value).unwrap_or_else(|_| value.to_string())
 }
@@ -115,7 +129,7 @@ fn canonical(kind: Type, value: &str) -> Result<String, &'static str> {
 fn check_valid(key: &Key, parsed: &str) -> Result<(), ConfigError> {
     let why = match key.valid.split(':').next().unwrap_or_default() {
         "-" => return Ok(()),
-        "in" | "in!" | "IN" | "list" | "list!" if key.kind == Type::List => return check_list(key, parsed),
+        _ if has_list_validator(key) => return check_list(key, parsed),
         "in" | "IN" => return check_choice(key, parsed),
         "nonempty" => parsed.is_empty().then(|| "String must be non-empty".to_string()),
         "throttled" => return check_throttled_replicas(key.name, parsed),

@@ -5,8 +5,8 @@ use steplog::log::PartitionMetadata;
 use steplog::node::{ConnId, Duration, EffectKind, Note};
 use steplog::record::{BatchBuilder, Batches, ProducerIdentity, TimestampType};
 use steplog::wire::messages::configs::{
-    IncrementalAlterConfigsRequest, IncrementalAlterConfigsResource, IncrementalAlterConfigsResponse,
-    IncrementalAlterableConfig,
+    DescribeConfigsRequest, DescribeConfigsResource, DescribeConfigsResponse, IncrementalAlterConfigsRequest,
+    IncrementalAlterConfigsResource, IncrementalAlterConfigsResponse, IncrementalAlterableConfig,
 };
 use steplog::wire::messages::create_topics::{
     CreatableReplicaAssignment, CreatableTopic, CreateTopicsRequest, CreateTopicsResponse,
@@ -159,6 +159,74 @@ fn a_delayed_fetch_fails_when_its_topic_is_deleted() {
     let response: FetchResponse = receive(&mut shell, conn, 12);
     let partition = &response.responses[0].partitions[0];
     assert_eq!(partition.error_code, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION.0);
+}
+
+fn fetch_by_id(topic_id: Uuid, max_wait_ms: i32) -> FetchRequest {
+    let mut request = fetch_request("", max_wait_ms);
+    request.topics[0].topic_id = topic_id;
+    request
+}
+
+/// The errors are those of Apache Kafka 4.3.0.
+#[test]
+fn a_fetch_session_keeps_the_name_of_a_deleted_topic() {
+    let mut shell = Shell::start(config(&[]));
+    let id = create(&mut shell, "orders");
+    let opened: FetchResponse = shell.request(16, &FetchRequest { session_epoch: 0, ..fetch_by_id(id, 0) });
+    let session_id = opened.session_id;
+    let error_of = |shell: &mut Shell, request: FetchRequest| {
+        ErrorCode(shell.request::<FetchResponse>(16, &request).responses[0].partitions[0].error_code)
+    };
+    let unchanged = |session_epoch| FetchRequest { session_id, session_epoch, ..Default::default() };
+
+    delete(&mut shell, "orders");
+    assert_eq!(error_of(&mut shell, unchanged(1)), ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
+
+    create(&mut shell, "orders");
+    assert_eq!(error_of(&mut shell, unchanged(2)), ErrorCode::INCONSISTENT_TOPIC_ID);
+    let named_again = FetchRequest { session_id, session_epoch: 3, ..fetch_by_id(id, 0) };
+    assert_eq!(error_of(&mut shell, named_again), ErrorCode::INCONSISTENT_TOPIC_ID);
+    assert_eq!(error_of(&mut shell, fetch_by_id(id, 0)), ErrorCode::UNKNOWN_TOPIC_ID);
+}
+
+#[test]
+fn a_delayed_fetch_by_id_keeps_the_name_of_a_deleted_topic() {
+    let mut shell = Shell::start(config(&[]));
+    let id = create(&mut shell, "orders");
+    let conn = shell.connect();
+    shell.send(conn, frame(16, 1, &fetch_by_id(id, 30_000)));
+    delete(&mut shell, "orders");
+    let response: FetchResponse = receive(&mut shell, conn, 16);
+    assert_eq!(response.responses[0].partitions[0].error_code, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION.0);
+}
+
+/// The values and their first synonyms are those of Apache Kafka 4.3.0.
+#[test]
+fn a_list_is_described_without_its_repeats_if_kafka_validates_it_as_a_list() {
+    const CLIENT_METRICS: i8 = 16;
+    const THROTTLED: &str = "leader.replication.throttled.replicas";
+    let mut shell = Shell::start(config(&[]));
+    create(&mut shell, "orders");
+    for (kind, resource, key, written, value, synonym) in [
+        (TOPIC, "orders", "cleanup.policy", "delete,compact, delete", "delete,compact", "delete,compact"),
+        (TOPIC, "orders", THROTTLED, "0:1, 0:1", "0:1,0:1", "0:1,0:1"),
+        (BROKER, "", "log.cleanup.policy", "delete,delete", "delete,delete", "delete,delete"),
+        (BROKER, "1", "log.cleanup.policy", "compact,compact", "compact", "compact,compact"),
+        (CLIENT_METRICS, "all", "metrics", "a,b, a", "a,b", "a,b"),
+    ] {
+        set(&mut shell, kind, resource, key, written);
+        let resources = vec![DescribeConfigsResource {
+            resource_type: kind,
+            resource_name: resource.to_string(),
+            configuration_keys: Some(vec![key.to_string()]),
+            ..Default::default()
+        }];
+        let request = DescribeConfigsRequest { resources, include_synonyms: true, ..Default::default() };
+        let response: DescribeConfigsResponse = shell.request(4, &request);
+        let entry = &response.results[0].configs[0];
+        assert_eq!(entry.value.as_deref(), Some(value), "{key} of {resource:?}");
+        assert_eq!(entry.synonyms[0].value.as_deref(), Some(synonym), "{key} of {resource:?}");
+    }
 }
 
 #[test]

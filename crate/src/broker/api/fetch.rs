@@ -94,7 +94,7 @@ pub(crate) struct FetchHandler<'a> {
 impl FetchHandler<'_> {
     pub fn handle(&mut self, cx: &mut Context<'_>, request: RequestId, mut body: FetchRequest) {
         let privileged = replica_id(&body) >= 0;
-        let begun = self.sessions.begin(request.api_version, &mut body, privileged, cx.now());
+        let begun = self.sessions.begin(request.api_version, &mut body, &self.metadata.image, privileged, cx.now());
         let (context, requested) = match begun {
             Ok(begun) => begun,
             Err(error) => {
@@ -150,28 +150,25 @@ impl FetchHandler<'_> {
     }
 
     fn read_all(&mut self, cx: &mut Context<'_>, reader: Reader<'_>, requested: &[RequestedPartition]) -> ReadAll {
-        let version = reader.request.api_version;
         let mut left = self.fetch_budget(reader.body);
         let mut read =
             ReadAll { data: Vec::with_capacity(requested.len()), bytes: 0, immediate: false, positions: Vec::new() };
         let mut unknown = Vec::new();
-        for (at, RequestedPartition { topic, topic_id, fetch }) in requested.iter().enumerate() {
-            let id = if version >= FIRST_BY_ID {
-                Some(*topic_id).filter(|id| self.metadata.image.topic_by_id(*id).is_some())
+        for (at, partition @ RequestedPartition { topic_id, fetch, .. }) in requested.iter().enumerate() {
+            let key = match self.find_partition(reader, partition) {
+                Ok(key) => key,
+                Err(error) => {
+                    // An unknown partition gets an error, but does not complete the fetch early.
+                    unknown.push((at, unknown_data(fetch.partition, error)));
+                    continue;
+                }
+            };
+            let is_recreated = reader.request.api_version >= FIRST_BY_ID && key.0 != *topic_id;
+            let one = if is_recreated {
+                self.replicas.partition(key).and(Err(ErrorCode::INCONSISTENT_TOPIC_ID))
             } else {
-                self.metadata.image.topic_ids.get(topic).copied()
+                self.read_one(cx, reader, key, fetch, left, read.bytes == 0)
             };
-            let key = id.map(|id| (id, fetch.partition));
-            let Some(key) = key.filter(|key| self.metadata.image.partition(key.0, key.1).is_some()) else {
-                // An unknown partition gets an error, but does not complete the fetch early.
-                let error = match id {
-                    None if version >= FIRST_BY_ID => ErrorCode::UNKNOWN_TOPIC_ID,
-                    _ => ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
-                };
-                unknown.push((at, unknown_data(fetch.partition, error)));
-                continue;
-            };
-            let one = self.read_one(cx, reader, key, fetch, left, read.bytes == 0);
             let one = one.unwrap_or_else(|error| ReadOne::failed(fetch.partition, error));
             left = left.saturating_sub(one.bytes);
             read.bytes += one.bytes;
@@ -183,6 +180,20 @@ impl FetchHandler<'_> {
         }
         read.data.append(&mut unknown);
         read
+    }
+
+    /// Kafka looks a partition up by its topic's name. So the id of a deleted topic can lead to a new topic of that name.
+    fn find_partition(&self, reader: Reader<'_>, requested: &RequestedPartition) -> Result<PartitionKey, ErrorCode> {
+        let image = &self.metadata.image;
+        let id = if reader.request.api_version < FIRST_BY_ID {
+            image.topic_ids.get(&requested.topic)
+        } else if image.topic_by_id(requested.topic_id).is_some() {
+            Some(&requested.topic_id)
+        } else {
+            image.topic_ids.get(requested.resolved_name.as_deref().ok_or(ErrorCode::UNKNOWN_TOPIC_ID)?)
+        };
+        let key = id.map(|id| (*id, requested.fetch.partition));
+        key.filter(|key| image.partition(key.0, key.1).is_some()).ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
     }
 
     fn read_one(

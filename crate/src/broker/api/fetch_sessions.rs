@@ -4,6 +4,9 @@
 //! In: a Fetch request's session id, epoch and partitions, and later the read results. Out: the partitions to read, and
 //! which of them to include in the response.
 
+use std::sync::Arc;
+
+use crate::metadata::MetadataImage;
 use crate::node::{Duration, Instant, Rng};
 use crate::ordered::BTreeMap;
 use crate::wire::messages::fetch::{FetchPartition, FetchRequest, PartitionData};
@@ -31,12 +34,20 @@ pub(crate) struct RequestedPartition {
     pub topic: String,
     /// Zero in versions that use topic names.
     pub topic_id: Uuid,
+    /// The name that `topic_id` had when the broker first knew it. A session keeps it after the topic is deleted.
+    pub resolved_name: Option<Arc<str>>,
     pub fetch: FetchPartition,
 }
 
 impl RequestedPartition {
     fn key(&self) -> CachedKey {
         (self.topic.clone(), self.topic_id, self.fetch.partition)
+    }
+
+    fn resolve_name(&mut self, image: &MetadataImage) {
+        if self.resolved_name.is_none() {
+            self.resolved_name = image.topic_by_id(self.topic_id).map(|topic| topic.name.as_str().into());
+        }
     }
 }
 
@@ -93,7 +104,7 @@ impl FetchSession {
     fn update(&mut self, requested: Vec<RequestedPartition>, body: &FetchRequest) {
         for requested in requested {
             match self.positions.get(&requested.key()).and_then(|position| self.partitions.get_mut(position)) {
-                Some(cached) => cached.requested = requested,
+                Some(cached) => cached.requested.fetch = requested.fetch,
                 None => self.add(CachedPartition { requested, high_watermark: -1, log_start_offset: -1 }),
             }
         }
@@ -150,11 +161,13 @@ impl FetchSessions {
         &mut self,
         version: i16,
         body: &mut FetchRequest,
+        image: &MetadataImage,
         privileged: bool,
         now: Instant,
     ) -> Result<(FetchContext, Vec<RequestedPartition>), ErrorCode> {
         let uses_topic_ids = version >= FIRST_BY_ID;
-        let requested = take_requested(body);
+        let mut requested = take_requested(body);
+        requested.iter_mut().for_each(|requested| requested.resolve_name(image));
         let (session_id, epoch) = (body.session_id, body.session_epoch);
         if epoch == INITIAL_EPOCH || epoch == FINAL_EPOCH {
             // A full request closes the session that it names.
@@ -177,6 +190,7 @@ impl FetchSessions {
         }
         session.touch(now);
         session.epoch = next_epoch(epoch);
+        session.partitions.values_mut().for_each(|cached| cached.requested.resolve_name(image));
         let all = session.partitions.values().map(|cached| cached.requested.clone()).collect();
         Ok((FetchContext::Incremental { session_id, epoch: session.epoch }, all))
     }
@@ -286,7 +300,8 @@ fn take_requested(body: &mut FetchRequest) -> Vec<RequestedPartition> {
     let mut all: Vec<RequestedPartition> = Vec::new();
     for topic in std::mem::take(&mut body.topics) {
         for fetch in topic.partitions {
-            let requested = RequestedPartition { topic: topic.topic.clone(), topic_id: topic.topic_id, fetch };
+            let requested =
+                RequestedPartition { topic: topic.topic.clone(), topic_id: topic.topic_id, resolved_name: None, fetch };
             let position = *positions.entry(requested.key()).or_insert(all.len());
             match all.get_mut(position) {
                 Some(duplicate) => *duplicate = requested,
@@ -313,8 +328,9 @@ mod tests {
 
     /// Opens a session for these partitions. Returns its id, or 0 if there is no slot.
     fn open(sessions: &mut FetchSessions, partitions: &[i32], privileged: bool, now: Instant) -> i32 {
-        let (context, requested) =
-            sessions.begin(12, &mut request(0, 0, partitions), privileged, now).expect("a context");
+        let (context, requested) = sessions
+            .begin(12, &mut request(0, 0, partitions), &MetadataImage::default(), privileged, now)
+            .expect("a context");
         let mut read = (0..requested.len()).map(|at| (at, PartitionData::default())).collect();
         sessions.finish(context, &requested, &mut read, now).0
     }
@@ -349,7 +365,7 @@ mod tests {
         let mut sessions = FetchSessions::new(8, Rng::new(1));
         let id = open(&mut sessions, &[0, 1], false, Instant(0));
         let later = Instant(0) + HOUR;
-        sessions.begin(12, &mut request(id, 1, &[]), false, later).expect("the session");
+        sessions.begin(12, &mut request(id, 1, &[]), &MetadataImage::default(), false, later).expect("the session");
         sessions.shard -= 1;
         assert_eq!(open(&mut sessions, &[0, 1], false, later), 0);
         sessions.shard -= 1;
@@ -374,10 +390,11 @@ mod tests {
             ..Default::default()
         };
         body.forgotten_topics_data.push(forgotten);
-        let (context, requested) = sessions.begin(12, &mut body, false, Instant(0)).expect("a context");
+        let (context, requested) =
+            sessions.begin(12, &mut body, &MetadataImage::default(), false, Instant(0)).expect("a context");
         assert_eq!((context, requested.len()), (FetchContext::Sessionless, 0));
         assert_eq!(
-            sessions.begin(12, &mut request(id, 2, &[]), false, Instant(0)),
+            sessions.begin(12, &mut request(id, 2, &[]), &MetadataImage::default(), false, Instant(0)),
             Err(ErrorCode::FETCH_SESSION_ID_NOT_FOUND)
         );
     }
@@ -387,8 +404,9 @@ mod tests {
         let mut sessions = FetchSessions::new(1000, Rng::new(1));
         let id = open(&mut sessions, &[0, 1], false, Instant(0));
         let mut respond = |epoch: i32, errors: [ErrorCode; 2]| -> Vec<usize> {
-            let (context, requested) =
-                sessions.begin(12, &mut request(id, epoch, &[]), false, Instant(0)).expect("a context");
+            let (context, requested) = sessions
+                .begin(12, &mut request(id, epoch, &[]), &MetadataImage::default(), false, Instant(0))
+                .expect("a context");
             let data = errors.map(|error| PartitionData { error_code: error.0, ..Default::default() });
             let mut read = data.into_iter().enumerate().collect();
             sessions.finish(context, &requested, &mut read, Instant(0));

@@ -2,7 +2,7 @@
 //! own admin client. A key that differs would make the run tell of something else.
 
 use super::RunError;
-use crate::broker::config::{BROKER_KEYS, shown};
+use crate::broker::config::{BROKER_KEYS, described_value};
 use crate::experiment::Experiment;
 use crate::message::{Message, message};
 use crate::native::client::with_admin;
@@ -41,8 +41,8 @@ pub async fn compare_features(experiment: &Experiment, bootstrap: &str) -> Resul
 }
 
 fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<(), RunError> {
-    let kind = BROKER_KEYS.find(key).map(|key| key.kind);
-    let as_shown = |value: &str| kind.map_or_else(|| value.to_owned(), |kind| shown(kind, value));
+    let known = BROKER_KEYS.find(key);
+    let as_shown = |value: &str| known.as_ref().map_or_else(|| value.to_owned(), |key| described_value(key, value));
     let wanted = as_shown(wanted);
     let difference = match found.iter().find(|entry| entry.name == key) {
         None => message!("run-mode-unknown-key", key, wanted, node),

@@ -5,7 +5,7 @@ use crate::broker::api::alter_configs::ROOT_LOGGER;
 use crate::broker::metadata_cache::MetadataCache;
 use crate::config::{
     BROKER_KEYS, BrokerConfigs, CLIENT_METRICS_KEYS, ConfigSource, GROUP_KEYS, Key, QUOTA_KEYS, ServerConfig, Synonym,
-    TOPIC_KEYS, broker_name_of, group_value, shown,
+    TOPIC_KEYS, broker_name_of, described_value, group_value,
 };
 use crate::controller::check_topic_name;
 use crate::metadata::{
@@ -108,7 +108,8 @@ impl Configured<'_> {
                 let own = self.image.configs_of(CLIENT_METRICS_RESOURCE, name);
                 let keys = CLIENT_METRICS_KEYS.keys().map(|key| {
                     let value = own.and_then(|own| own.get(key.name)).map(String::as_str);
-                    let synonyms = value.map(|value| synonym(key.name, value, ConfigSource::ClientMetrics));
+                    let synonyms = value
+                        .map(|value| synonym(key.name, &described_value(&key, value), ConfigSource::ClientMetrics));
                     entry(&key, value.or(key.default), synonyms.into_iter().collect())
                 });
                 keys.collect()
@@ -133,8 +134,8 @@ impl Configured<'_> {
         let layers = self.image.topic_configs(topic, self.config);
         let all = layers.all().filter_map(|(name, value, source)| {
             let key = TOPIC_KEYS.find(name)?;
-            let own =
-                (source == ConfigSource::Topic).then(|| synonym(name, &shown(key.kind, &value), ConfigSource::Topic));
+            let own = (source == ConfigSource::Topic)
+                .then(|| synonym(name, &described_value(&key, &value), ConfigSource::Topic));
             let brokers = broker_name_of(name).map(|name| layers.broker.synonyms(name)).unwrap_or_default();
             Some(entry(&key, Some(&value), own.into_iter().chain(brokers).collect()))
         });
@@ -182,7 +183,7 @@ impl Configured<'_> {
         let keys = GROUP_KEYS.keys().map(|key| {
             let (value, broker_name) = group_value(&key, own, layers);
             let set = own.and_then(|own| own.get(key.name));
-            let set = set.map(|value| synonym(key.name, &shown(key.kind, value), ConfigSource::Group));
+            let set = set.map(|value| synonym(key.name, &described_value(&key, value), ConfigSource::Group));
             let default = match (broker_name, key.default) {
                 (Some(name), _) => layers.synonyms(name),
                 (None, Some(default)) => vec![synonym(key.name, default, ConfigSource::Default)],
@@ -250,7 +251,7 @@ fn entry(key: &Key, value: Option<&str>, synonyms: Vec<Synonym>) -> DescribeConf
     let is_sensitive = key.kind.is_sensitive();
     DescribeConfigsResourceResult {
         name: key.name.to_string(),
-        value: value.filter(|_| !is_sensitive).map(|value| shown(key.kind, value)),
+        value: value.filter(|_| !is_sensitive).map(|value| described_value(key, value)),
         config_source: synonyms.first().map_or(ConfigSource::Default, |first| first.source) as i8,
         is_sensitive,
         synonyms: synonyms
