@@ -15,6 +15,7 @@ mod observation;
 mod outbox;
 pub(crate) mod pattern;
 mod raw;
+pub(crate) mod re2;
 mod rng;
 mod rule;
 mod share;

@@ -1,4 +1,4 @@
-//! Regular expressions over names, as subscriptions and filters use them.
+//! Regular expressions over names, as clients and tools use them. Brokers have another syntax, in `re2`.
 
 use regex_lite::{Error, Regex};
 

@@ -96,12 +96,13 @@ pub fn the_lowest_member_id_becomes_the_next_leader() -> bool {
     receive::<JoinGroupResponse>(&mut shell, conns[0], JOIN_VERSION).leader.starts_with("a-")
 }
 
-pub fn some_re2_syntax_is_rejected() -> bool {
-    [r"\Qorders\E", r"\p{L}+"].into_iter().all(|regex| {
-        let request = ConsumerGroupHeartbeatRequest { subscribed_topic_regex: Some(regex.into()), ..consumer_join() };
-        let response: ConsumerGroupHeartbeatResponse = coordinator(&[]).request(1, &request);
-        response.error_code == ErrorCode::INVALID_REGULAR_EXPRESSION.0
-    })
+pub fn a_deep_pattern_is_rejected() -> bool {
+    let error_at_depth = |depth| {
+        let regex = format!("{}orders{}", "(a".repeat(depth), ")".repeat(depth));
+        let request = ConsumerGroupHeartbeatRequest { subscribed_topic_regex: Some(regex), ..consumer_join() };
+        coordinator(&[]).request::<ConsumerGroupHeartbeatResponse>(1, &request).error_code
+    };
+    error_at_depth(20) == ErrorCode::NONE.0 && error_at_depth(60) == ErrorCode::INVALID_REGULAR_EXPRESSION.0
 }
 
 pub fn remaining_classic_members_must_rejoin() -> bool {

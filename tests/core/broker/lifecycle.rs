@@ -421,7 +421,7 @@ fn every_listed_behaviour_difference_is_demonstrated() {
         }),
         ("reading offsets and describing groups waits for replication", groups::a_read_waits_for_replication),
         ("ties in a group are broken by id or name", groups::the_lowest_member_id_becomes_the_next_leader),
-        ("regex subscriptions use a subset of the RE2 syntax", groups::some_re2_syntax_is_rejected),
+        ("regular expressions have a size limit, and know only ASCII letters", groups::a_deep_pattern_is_rejected),
         ("a migrating group rebalances in two more cases", groups::remaining_classic_members_must_rejoin),
     ];
     assert_eq!(listed, shown.iter().map(|(name, _)| *name).collect::<Vec<_>>());

@@ -1,6 +1,5 @@
 //! Why a consumer has nothing to read, or a producer cannot send.
 
-use regex_lite::Regex;
 use serde::Serialize;
 
 use super::Observer;
@@ -8,7 +7,8 @@ use crate::client::{ConsumerState, Stall, topics};
 use crate::history::accumulated::Sender;
 use crate::history::state;
 use crate::message::{Message, ids, message};
-use crate::node::{GroupState, Instant, TopicPartition};
+use crate::node::pattern::whole_name_regex;
+use crate::node::{GroupState, Instant, TopicPartition, re2};
 use crate::wire::ErrorCode;
 
 pub(crate) struct Idle {
@@ -91,7 +91,9 @@ impl Observer<'_> {
     pub fn undiscovered_topic(&self, consumer: &ConsumerState) -> Option<&String> {
         let mut unknown = self.history.partitions.keys().filter(|it| !consumer.topics.contains(&it.topic)).peekable();
         unknown.peek()?;
-        let pattern = Regex::new(&format!("^(?:{})$", consumer.pattern.as_ref()?)).ok()?;
+        let source = consumer.pattern.as_ref()?;
+        // The state does not say whether the client or the coordinator evaluates the pattern.
+        let pattern = whole_name_regex(source).or_else(|_| re2::compile(source)).ok()?;
         unknown.find(|it| pattern.is_match(&it.topic) && self.ends(it).is_some()).map(|it| &it.topic)
     }
 

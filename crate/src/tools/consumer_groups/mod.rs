@@ -11,7 +11,7 @@ use super::console::{Console, Invocation, Step, Stop, catch, rethrow};
 use super::java::{self, hash_order};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, CSV, Flag, Options, Usage};
 use super::table::{Width, join, row, spaced};
-use crate::node::Exception;
+use crate::node::{Exception, re2};
 use crate::ordered::BTreeSet;
 use crate::wire::messages::list_groups::ListedGroup;
 
@@ -96,8 +96,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         "delete-offsets" => delete::delete_offsets(options, admin),
         _ => {
             let regex = options.required("validate-regex")?;
-            let verdict =
-                regex_lite::Regex::new(regex).map_or_else(|error| format!("invalid: {error}"), |_| "valid".to_owned());
+            let verdict = re2::compile(regex).map_or_else(|error| format!("invalid: {error}"), |_| "valid".to_owned());
             admin.console.println(format!("The regular expression `{regex}` is {verdict}."));
             Ok(())
         }

@@ -6,7 +6,7 @@ use crate::coordinator::Runtime;
 use crate::coordinator::transaction::{
     Operation, TransactionResponse, TransactionShard, TransactionSnapshot, by_topic, is_state_name,
 };
-use crate::node::pattern::whole_name_regex;
+use crate::node::re2;
 use crate::wire::ErrorCode;
 use crate::wire::messages::describe_transactions::{
     DescribeTransactionsRequest, DescribeTransactionsResponse, TopicData, TransactionState,
@@ -51,7 +51,7 @@ pub fn list_transactions(
         return failed(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS);
     }
     let pattern = body.transactional_id_pattern.as_deref().filter(|pattern| !pattern.is_empty());
-    let Ok(pattern) = pattern.map(whole_name_regex).transpose() else {
+    let Ok(pattern) = pattern.map(re2::compile).transpose() else {
         return failed(ErrorCode::INVALID_REGULAR_EXPRESSION);
     };
     let matches = |one: &TransactionSnapshot| {

@@ -7,7 +7,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::{Draft, Member, ModernGroup};
 use crate::coordinator::group::{ApiError, Context};
 use crate::metadata::{MetadataImage, TopicImage};
-use crate::node::pattern::whole_name_regex;
+use crate::node::re2;
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sorting::SharedSort;
 use crate::wire::{ErrorCode, Uuid};
@@ -122,7 +122,7 @@ impl Draft {
 }
 
 fn compile(regex: &str) -> Result<Regex, ApiError> {
-    whole_name_regex(regex).map_err(|error| {
+    re2::compile(regex).map_err(|error| {
         let message = format!("SubscribedTopicRegex `{regex}` is not a valid regular expression: {error}.");
         (ErrorCode::INVALID_REGULAR_EXPRESSION, Some(message))
     })
