@@ -1,32 +1,21 @@
-// Serves a built site on loopback.
+// Serves a built site on loopback, by the same rules as the native command (crate/src/native/lab/files.rs).
 
 import { once } from "node:events";
-import { existsSync } from "node:fs";
-import { readFile } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import { createServer, type IncomingMessage, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { extname, join } from "node:path";
 import { unescape } from "node:querystring";
 
+import MEDIA_TYPES from "../../../crate/src/native/lab/media-types.json";
 import { LOOPBACK, listenOnIpv6Too } from "../cluster/loopback.js";
 import { messageOf } from "../messages/error-message.js";
 
 export const TEXT = "text/plain; charset=utf-8";
 
-export const CONTENT_TYPES: Record<string, string> = {
-  ".html": "text/html; charset=utf-8",
-  ".js": "text/javascript",
-  ".css": "text/css",
-  ".json": "application/json",
-  ".wasm": "application/wasm",
-  ".svg": "image/svg+xml",
-  ".png": "image/png",
-  ".gif": "image/gif",
-  ".jpg": "image/jpeg",
-  ".jpeg": "image/jpeg",
-  ".webp": "image/webp",
-  ".txt": TEXT,
-};
+export const CONTENT_TYPES: Record<string, string> = MEDIA_TYPES;
+
+const NOT_FOUND: Reply = { status: 404, body: "The site has no such file." };
 
 export interface Reply {
   status: number;
@@ -74,13 +63,22 @@ async function respond(request: IncomingMessage, site: string, routes: Routes): 
   if (method !== "GET" && method !== "HEAD") return { status: 405, body: "This path only serves GET." };
   const name = unescape(path);
   // No path may leave the site, on Windows either, or name a hidden file.
-  if (/(^|\/)\.|[\\:\0]/.test(name)) return { status: 404, body: "The site has no such file." };
+  if (/(^|\/)\.|[\\:\0]/.test(name)) return NOT_FOUND;
   const isDirectoryUrl = path === "" || path.endsWith("/");
   // The page's relative links need the slash.
-  if (!isDirectoryUrl && existsSync(join(site, name, "index.html")))
+  if (!isDirectoryUrl && (await isFile(join(site, name, "index.html"))))
     return { status: 302, body: "", location: `/${path}/${url.replace(/^[^?]*/, "")}` };
   const file = join(site, name, isDirectoryUrl ? "index.html" : "");
-  return read(file, CONTENT_TYPES[extname(file)] ?? "application/octet-stream");
+  // Reading a pipe could block. On Windows, names such as CON open a device in every directory.
+  if (!(await isFile(file))) return NOT_FOUND;
+  return read(file, CONTENT_TYPES[extname(file).toLowerCase()] ?? "application/octet-stream");
+}
+
+function isFile(path: string): Promise<boolean> {
+  return stat(path).then(
+    (stats) => stats.isFile(),
+    () => false,
+  );
 }
 
 export function read(file: string, type: string): Promise<Reply> {

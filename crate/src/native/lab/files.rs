@@ -1,46 +1,62 @@
-//! Serves files.
+//! Serves files, by the same rules as the npm package (`www/src/bin/site-server.ts`).
 
+use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::LazyLock;
 
 use hyper::header::LOCATION;
 use hyper::{StatusCode, Uri};
 
 use super::{Response, response, text};
 
-/// The site's file names are plain ASCII, so a path with an escape, a dot directory or a backslash names none of them.
+/// By extension. The npm package reads the same file.
+static MEDIA_TYPES: LazyLock<BTreeMap<&str, &str>> =
+    LazyLock::new(|| serde_json::from_str(include_str!("media-types.json")).expect("the table is valid JSON"));
+
 pub(super) fn of_site(site: &Path, uri: &Uri) -> Response {
+    let not_found = || text(StatusCode::NOT_FOUND, "The site has no such file.");
     let path = uri.path().trim_start_matches('/');
-    let is_plain = |part: &str| {
-        !part.starts_with('.') && part.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte))
-    };
-    if !path.split('/').all(is_plain) {
-        return text(StatusCode::NOT_FOUND, "The site has no such file.");
-    }
-    let mut file = site.join(path);
-    if file.is_dir() {
-        // The page's relative links need the slash.
-        if !uri.path().ends_with('/') {
-            return redirect(&format!("/{path}/{}", uri.query().map(|query| format!("?{query}")).unwrap_or_default()));
+    let mut file = site.to_owned();
+    for part in percent_decoded(path).split('/') {
+        // No path may leave the site, on Windows either, or name a hidden file.
+        if part.starts_with('.') || part.contains(['\\', ':', '\0']) {
+            return not_found();
         }
+        file.push(part);
+    }
+
+    if uri.path().ends_with('/') {
         file.push("index.html");
+    } else if file.join("index.html").is_file() {
+        // The page's relative links need the slash.
+        return redirect(&format!("/{path}/{}", uri.query().map(|query| format!("?{query}")).unwrap_or_default()));
     }
-    // On Windows, names such as CON open a device in every directory.
+    // Reading a pipe could block. On Windows, names such as CON open a device in every directory.
     if !file.is_file() {
-        return text(StatusCode::NOT_FOUND, "The site has no such file.");
+        return not_found();
     }
-    let content_type = match file.extension().and_then(|extension| extension.to_str()) {
-        Some("html") => "text/html; charset=utf-8",
-        Some("js") => "text/javascript",
-        Some("css") => "text/css",
-        Some("json") => "application/json",
-        Some("wasm") => "application/wasm",
-        Some("svg") => "image/svg+xml",
-        Some("png") => "image/png",
-        Some("webp") => "image/webp",
-        Some("gif") => "image/gif",
-        _ => "application/octet-stream",
-    };
-    read(&file, content_type)
+
+    let extension = format!(".{}", file.extension().unwrap_or_default().display()).to_ascii_lowercase();
+    read(&file, MEDIA_TYPES.get(extension.as_str()).unwrap_or(&"application/octet-stream"))
+}
+
+/// A `%` without two hexadecimal digits stands for itself, as in a browser.
+fn percent_decoded(path: &str) -> String {
+    let digit = |byte: &u8| char::from(*byte).to_digit(16);
+    let mut decoded = Vec::new();
+    let mut rest = path.as_bytes();
+    while let [first, after_first @ ..] = rest {
+        if let [b'%', high, low, after_escape @ ..] = rest
+            && let Some((high, low)) = digit(high).zip(digit(low))
+        {
+            decoded.push((high * 16 + low) as u8);
+            rest = after_escape;
+        } else {
+            decoded.push(*first);
+            rest = after_first;
+        }
+    }
+    String::from_utf8_lossy(&decoded).into_owned()
 }
 
 fn redirect(location: &str) -> Response {
