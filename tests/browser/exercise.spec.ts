@@ -99,7 +99,7 @@ test("the reader's code survives a reload, passes, and is in its link", async ({
   await page.reload();
   await expect(editor(lab)).toHaveText(CURE);
   await lab.button("Check").click();
-  await expect(verdict(lab)).toContainText(/Solved\. Passed \d+ runs: 2 without faults, \d+ with a crash.*no proof/);
+  await expect(verdict(lab)).toContainText(/Solved\. Passed \d+ runs: 3 without faults, \d+ with a crash.*no proof/);
   await expect(lab.element.locator(".faults")).toContainText("✓ crash");
   await expect(lab.element.getByRole("link", { name: "Next exercise" })).toHaveAttribute("href", /=bill-once$/);
   await replaceText(editor(lab), "int x = 1;");

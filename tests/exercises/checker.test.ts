@@ -281,6 +281,12 @@ describe("a program that counts records which are waiting at its start", () => {
     assert.equal(check(counting("rebalance"), once(ADD)).failure, undefined);
   });
 
+  test("passes with crashes, although a backlog changes the count", () => {
+    const { failure, summary } = check(counting("crash"), once(ADD));
+    assert.equal(failure, undefined);
+    assert.match(summary.en, /2 without faults/);
+  });
+
   test("is shown the crash in the middle of a long history", () => {
     const onlyLate = `if (++count > 8 || db.insertIfAbsent("seen", sale.value(), "")) ${ADD};`;
     const history = check(counting("crash"), loop(onlyLate)).failure?.history.map(({ en }) => en) ?? [];

@@ -57,6 +57,7 @@ check-failed-after = Failed in run { $number }. So far it has survived { $faults
 check-failed-data = Failed in run { $number }, with other data: { $data }.
 check-failed-schedule = Failed in run { $number }, in which threads were delayed as on a busy machine.
 check-failed-auto-commit = Failed in run { $number }, in which the automatic commit was due right after each batch of records. In a long run, its interval can end at any `poll`.
+check-failed-backlog = Failed in run { $number }, in which about 200 more records arrived, half of them after a pause. They are copies with a number added to each value. Some mistakes show only after many records, or after some time.
 check-with = Checked with { $faults }.
 check-with-long = { $sentence } A fault can last for over a minute, or for over 100 retries.
 check-with-data = { $sentence } Other data: { $data }.

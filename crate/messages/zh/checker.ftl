@@ -55,6 +55,7 @@ check-failed-after = 第 { $number } 次运行未通过。已通过的检查项�
 check-failed-data = 第 { $number } 次运行未通过，这次换了数据：{ $data }。
 check-failed-schedule = 第 { $number } 次运行未通过，这次线程像在繁忙的机器上那样被随机延迟。
 check-failed-auto-commit = 第 { $number } 次运行未通过，这次每拉取一批消息，自动提交就到期。程序长期运行时，自动提交可能在任何一次 `poll` 中到期。
+check-failed-backlog = 第 { $number } 次运行未通过，这次又写入了约 200 条消息，其中一半在空闲一段时间后到达。它们由原有消息复制而来，值的末尾加了编号。有些错误只有在处理了很多消息或运行了一段时间之后才会出现。
 check-with = 检查项：{ $faults }。
 check-with-long = { $sentence }故障可能持续一分钟以上，或者连续 100 多次重试。
 check-with-data = { $sentence }另一组数据：{ $data }。

@@ -134,6 +134,14 @@ impl History {
         self.committed.iter().find(|(of, _)| of == partition).map_or(0, |(_, offset)| *offset)
     }
 
+    /// Whether a `poll` has returned the record to the program.
+    pub fn was_returned(&self, record: &Record) -> bool {
+        self.entries.iter().any(|entry| match &entry.incident {
+            Incident::Polled { records, returned } => records[..*returned].contains(record),
+            _ => false,
+        })
+    }
+
     pub fn is_committed(&self, item: &str) -> bool {
         self.sources_of(item).iter().any(|record| record.offset < self.committed_offset(&record.partition))
     }

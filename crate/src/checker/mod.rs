@@ -1,12 +1,13 @@
 //! Checks a reader's program for an exercise. It judges what the program does, and never reads its source.
 //!
 //! A check has one round for each data set. A program with threads gets one more with another schedule, and a program
-//! that commits automatically gets one with earlier commits. Every limit is a count, so the verdict is the same on every
-//! machine.
+//! that commits automatically gets one with earlier commits. A consumer's last round has a backlog of records. Every
+//! limit is a count, so the verdict is the same on every machine.
 //!
 //! | file | contents |
 //! |---|---|
 //! | `round` | which runs are tried |
+//! | `backlog` | the records of the last round |
 //! | `points` | where faults are injected |
 //! | `pairs` | which runs have two faults |
 //! | `trial` | one run: its faults, restarts and end |
@@ -18,6 +19,7 @@
 //! | `linked_faults` | the kinds of fault in an earlier release's link |
 //! | `verdict` | what was tried, and the result |
 
+mod backlog;
 mod failure;
 mod frame_faults;
 mod history;
@@ -54,6 +56,8 @@ pub(crate) struct Checker {
     /// With the reader's program.
     data_sets: Vec<DataSet>,
     round: Round,
+    /// The last round, from when it is known until it begins.
+    backlog: Option<Round>,
     /// The kinds that each round tries before the others, in this order. That changes no run.
     pub first_faults: Vec<ExerciseFault>,
     /// How many rounds have begun.
@@ -77,6 +81,7 @@ impl Checker {
         Ok(Checker {
             data_sets,
             round,
+            backlog: None,
             first_faults: Vec::new(),
             rounds: 1,
             runs: RunCounts::default(),
@@ -90,8 +95,11 @@ impl Checker {
     #[cfg(target_arch = "wasm32")]
     pub fn progress(&self) -> (usize, usize) {
         let rounds = self.data_sets.len() + usize::from(self.is_threaded) + usize::from(self.risks_auto_commit);
-        let later_rounds = rounds - self.rounds;
-        (self.runs.total(), self.runs.total() + self.round.runs_left(later_rounds))
+        let later_rounds = rounds.saturating_sub(self.rounds);
+        (
+            self.runs.total(),
+            self.runs.total() + self.round.runs_left(later_rounds) + usize::from(self.backlog.is_some()),
+        )
     }
 
     #[cfg(target_arch = "wasm32")]
@@ -115,11 +123,14 @@ impl Checker {
             if let Some(problem) = problem {
                 return Ok(Some(Verdict::failed(&self.runs, &self.round, Failure::of(&self.round, &problem)?)));
             }
-            if trial.points.is_empty() {
+            if trial.points.is_empty() && self.round.kind != RoundKind::Backlog {
                 self.is_threaded |= trial.trace.is_threaded;
                 self.risks_auto_commit |=
                     self.round.commits_automatically && self.round.exercise.faults.contains(&ExerciseFault::Crash);
                 self.uncaught = self.uncaught.take().or_else(|| failure::uncaught(trial));
+                if self.rounds == self.data_sets.len() {
+                    self.backlog = self.round.with_backlog();
+                }
             }
             if !self.round.start_next_run(&self.first_faults) && !self.start_next_round()? {
                 return Ok(Some(Verdict::passed(&self.runs, &self.data_sets, self.uncaught.take())));
@@ -130,16 +141,17 @@ impl Checker {
 
     /// False if the round that has passed was the last.
     fn start_next_round(&mut self) -> Result<bool, RunError> {
-        let (data_set, kind) = match (self.data_sets.get(self.rounds), self.data_sets.last(), self.round.kind) {
-            (Some(next), ..) => (next, RoundKind::OtherData),
-            (.., RoundKind::DueAutoCommit) => return Ok(false),
+        let next = match (self.data_sets.get(self.rounds), self.data_sets.last(), self.round.kind) {
+            (Some(next), ..) => Some(Round::new(next.clone(), RoundKind::OtherData)?),
+            (.., RoundKind::DueAutoCommit | RoundKind::Backlog) => self.backlog.take(),
             (_, Some(last), RoundKind::First | RoundKind::OtherData) if self.is_threaded => {
-                (last, RoundKind::OtherSchedule)
+                Some(Round::new(last.clone(), RoundKind::OtherSchedule)?)
             }
-            (_, Some(last), _) if self.risks_auto_commit => (last, RoundKind::DueAutoCommit),
-            _ => return Ok(false),
+            (_, Some(last), _) if self.risks_auto_commit => Some(Round::new(last.clone(), RoundKind::DueAutoCommit)?),
+            _ => self.backlog.take(),
         };
-        self.round = Round::new(data_set.clone(), kind)?;
+        let Some(next) = next else { return Ok(false) };
+        self.round = next;
         self.rounds += 1;
         Ok(true)
     }

@@ -107,8 +107,12 @@ impl Point {
     /// Whether its step works on a record whose offset has been committed already, so that a crash may lose it.
     /// The step may have another name for the record. That is known only if no other record is in work.
     pub fn is_after_its_commit(&self) -> bool {
-        let mut commits = self.run.iter().filter(|it| it.kind == StepKind::CommitOffsets && it.at < self.at);
         let Some(step) = self.step.as_ref().filter(|step| !step.kind.commits_offsets()) else { return false };
+        // A transaction's own requests follow its offsets in every program, but a call of `send` does not.
+        let is_commit = |it: &Step| {
+            it.kind == StepKind::CommitOffsets || (it.kind == StepKind::SendOffsets && step.kind == StepKind::Send)
+        };
+        let mut commits = self.run.iter().filter(|it| is_commit(it) && it.at < self.at);
         commits.any(|commit| step.is_all_committed || commit.items.iter().any(|item| step.items.contains(item)))
     }
 
@@ -179,7 +183,7 @@ fn right_after(event: Instant) -> Instant {
     event + LEAD + LEAD
 }
 
-fn sample(points: &[Point], limit: usize) -> Vec<Point> {
+pub(super) fn sample(points: &[Point], limit: usize) -> Vec<Point> {
     let kept = spread(points.len(), limit);
     points.iter().enumerate().filter(|(index, _)| kept.contains(index)).map(|(_, point)| point.clone()).collect()
 }

@@ -157,9 +157,9 @@ impl State<'_> {
     }
 }
 
-struct Stored {
-    record: Record,
-    key: Option<Vec<u8>>,
+pub(super) struct Stored {
+    pub record: Record,
+    pub key: Option<Vec<u8>>,
     headers: Vec<(Vec<u8>, Option<Vec<u8>>)>,
 }
 
@@ -170,10 +170,15 @@ impl Stored {
     }
 }
 
+/// Those of all the experiment's topics.
+pub(super) fn stored_records(lab: &Lab, trace: &ProgramTrace) -> Vec<Stored> {
+    let topics = lab.experiment().topics.iter().filter_map(|topic| (State { lab, trace }).read(&topic.name).ok());
+    topics.flatten().collect()
+}
+
 /// The first record with this value in the experiment's topics.
 pub(super) fn find_record(lab: &Lab, trace: &ProgramTrace, value: &str) -> Option<Record> {
-    let topics = lab.experiment().topics.iter().filter_map(|topic| (State { lab, trace }).records(&topic.name).ok());
-    topics.flatten().find(|record| record.value == value)
+    stored_records(lab, trace).into_iter().map(|stored| stored.record).find(|record| record.value == value)
 }
 
 /// The first item that is missing, in another partition than the first item, or ahead of the one before it.

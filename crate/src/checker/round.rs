@@ -3,14 +3,17 @@
 //! The first run has no faults, and lists the program's steps. Each further run branches from one of its keyframes, and
 //! injects a fault at a step. Pairs of faults follow: in a check's first round a sample, and in each round those with
 //! a crash after an early commit.
+//!
+//! The round with a backlog continues the first run of another round, and has only crashes after an early commit.
 
 use std::sync::Arc;
 
 use super::history::History;
 use super::pairs::Pairs;
-use super::points::{POINTS_MAX, Point, Variation, points};
+use super::points::{POINTS_MAX, Point, Variation, points, sample};
+use super::requirements::{Unmet, first_unmet};
 use super::step::Step;
-use super::trial::{Status, Trial};
+use super::trial::{Problem, Status, Trial};
 use crate::experiment::exercise::{DataSet, Exercise, ExerciseFault};
 use crate::experiment::{Experiment, JavaFault, KnobValue};
 use crate::history::unplayable::RunError;
@@ -22,6 +25,7 @@ use crate::sorting::SharedSort;
 /// Of one kind of fault in a later round: of a short and of a long fault.
 const LATER_POINTS_MAX: usize = 9;
 const LATER_LONG_POINTS_MAX: usize = 3;
+const BACKLOG_CRASHES_MAX: usize = 3;
 /// Most programs that fail with a kind of fault do so at one of its first points, so those of all kinds come early.
 const EARLY_POINTS: usize = 2;
 const KEYFRAMES_MAX: usize = 32;
@@ -35,12 +39,14 @@ pub(super) enum RoundKind {
     OtherSchedule,
     /// In a long run the interval of the automatic commit ends at any poll. A short run would never see that.
     DueAutoCommit,
+    /// Some programs commit too early only after many records, or after some time.
+    Backlog,
 }
 
 impl RoundKind {
     fn timing(self) -> Option<JavaFault> {
         match self {
-            RoundKind::First | RoundKind::OtherData => None,
+            RoundKind::First | RoundKind::OtherData | RoundKind::Backlog => None,
             RoundKind::OtherSchedule => Some(JavaFault::Jitter),
             RoundKind::DueAutoCommit => Some(JavaFault::AutoCommit),
         }
@@ -52,8 +58,13 @@ impl RoundKind {
                 let crashes = points(fault, steps, POINTS_MAX).into_iter();
                 crashes.filter(Point::follows_commit).take(LATER_POINTS_MAX).collect()
             }
+            (RoundKind::Backlog, ExerciseFault::Crash) => {
+                let mut crashes = points(fault, steps, usize::MAX);
+                crashes.retain(Point::is_after_its_commit);
+                sample(&crashes, BACKLOG_CRASHES_MAX)
+            }
             // Only a crash makes the moment of a commit matter.
-            (RoundKind::DueAutoCommit, _) => Vec::new(),
+            (RoundKind::DueAutoCommit | RoundKind::Backlog, _) => Vec::new(),
             _ => points(fault, steps, self.points_max(fault)),
         }
     }
@@ -94,7 +105,27 @@ impl Round {
         let mut lab = Lab::create(Arc::clone(&experiment), None).map_err(RunError::Config)?;
         while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
         let trial = Trial::new(lab, Arc::clone(&exercise), kind.timing());
-        Ok(Round {
+        Ok(Round::starting_with(trial, kind, experiment, exercise, choice))
+    }
+
+    /// Continues the run without faults, which has just passed. `None` if no backlog can show a mistake.
+    pub fn with_backlog(&self) -> Option<Round> {
+        if !self.exercise.faults.contains(&ExerciseFault::Crash) {
+            return None;
+        }
+        let (trial, exercise) = self.trial.with_backlog()?;
+        let experiment = Arc::clone(&self.experiment);
+        Some(Round::starting_with(trial, RoundKind::Backlog, experiment, Arc::new(exercise), self.choice.clone()))
+    }
+
+    fn starting_with(
+        trial: Trial,
+        kind: RoundKind,
+        experiment: Arc<Experiment>,
+        exercise: Arc<Exercise>,
+        choice: Option<(String, KnobValue)>,
+    ) -> Round {
+        Round {
             pairs: Pairs::new(Rng::new(experiment.seed).fork("checker")),
             keyframes: vec![trial.clone()],
             baseline: History::default(),
@@ -107,7 +138,7 @@ impl Round {
             experiment,
             choice,
             trial,
-        })
+        }
     }
 
     /// How many runs there may be from the current one on, with so many later rounds.
@@ -132,11 +163,29 @@ impl Round {
                 self.trial.consumers().any(|consumer| consumer.auto_commit.is_some() && !consumer.positions.is_empty());
             self.keep_keyframe();
         }
-        status
+        match status {
+            Status::Failed(problem) if !self.is_conclusive(&problem) => Status::Passed,
+            status => status,
+        }
+    }
+
+    /// The exercise's author has not seen the backlog, so the program may be unable to read it, or to finish it within
+    /// the limits. Only a requirement that a crash breaks shows a mistake.
+    fn is_conclusive(&self, problem: &Problem) -> bool {
+        self.kind != RoundKind::Backlog || matches!(problem, Problem::Unmet(Unmet::Requirement { .. }))
+    }
+
+    /// Some requirements hold only for the data set's own records, such as a count of them.
+    fn drop_unmet_requirements(&mut self) {
+        let Trial { lab, trace, .. } = &self.trial;
+        let requirements = &mut Arc::make_mut(&mut self.exercise).requirements;
+        requirements.retain(|requirement| first_unmet(std::iter::once(requirement), lab, trace).is_none());
     }
 
     fn keep_keyframe(&mut self) {
-        if self.keyframes.len() < KEYFRAMES_MAX && self.trial.lab.programs().clone_bytes() <= KEYFRAME_BYTES_MAX {
+        // Few runs branch from one with a backlog.
+        let has_room = self.kind != RoundKind::Backlog && self.keyframes.len() < KEYFRAMES_MAX;
+        if has_room && self.trial.lab.programs().clone_bytes() <= KEYFRAME_BYTES_MAX {
             self.keyframes.push(self.trial.clone());
         }
     }
@@ -150,6 +199,11 @@ impl Round {
             [] => {
                 self.untried = in_order(all().collect(), first_faults);
                 self.untried.reverse();
+                if self.kind == RoundKind::Backlog {
+                    // The steps before the backlog have had their crashes.
+                    self.untried.retain(|point| point.begins() > self.keyframes[0].now());
+                    self.drop_unmet_requirements();
+                }
                 (self.baseline, self.exits) = (self.trial.trace.history.clone(), self.trial.has_exited());
                 self.largest_poll = self.trial.trace.largest_poll;
             }
@@ -157,7 +211,7 @@ impl Round {
                 if self.kind == RoundKind::First && first.is_paired() {
                     self.pairs.add_single(first, all(), self.trial.trace.largest_poll > self.largest_poll);
                 }
-                if self.exercise.faults.contains(&ExerciseFault::Crash) {
+                if self.kind != RoundKind::Backlog && self.exercise.faults.contains(&ExerciseFault::Crash) {
                     self.pairs.add_following_crash(first, &steps);
                 }
             }
@@ -166,7 +220,8 @@ impl Round {
         let single = self.untried.pop().map(|point| vec![point]);
         let Some(points) = single.or_else(|| self.pairs.take_next()) else { return false };
         let earlier = self.keyframes.partition_point(|keyframe| keyframe.now() < points[0].begins());
-        self.trial = self.keyframes[earlier.saturating_sub(1)].with_faults(points, self.exits);
+        self.trial =
+            self.keyframes[earlier.saturating_sub(1)].with_faults(points, Arc::clone(&self.exercise), self.exits);
         true
     }
 }

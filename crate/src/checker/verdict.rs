@@ -67,6 +67,7 @@ impl Verdict {
         let summary = match (round.kind, &round.choice) {
             (RoundKind::OtherSchedule, _) => message!("check-failed-schedule", number),
             (RoundKind::DueAutoCommit, _) => message!("check-failed-auto-commit", number),
+            (RoundKind::Backlog, _) => message!("check-failed-backlog", number),
             (RoundKind::OtherData, Some((_, value))) => message!("check-failed-data", number, data = label(value)),
             _ if survived.is_empty() => message!("check-failed", number),
             _ => message!(

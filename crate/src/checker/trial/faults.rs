@@ -85,9 +85,8 @@ impl Trial {
     }
 
     fn plan_instance(&mut self, at: Instant) {
-        let (of, experiment) = (self.exercise.client.clone(), self.lab.experiment());
-        let name = (2..).map(|number| format!("{of}{number}")).find(|name| experiment.client(name).is_none());
-        self.plan(at, Control::AddInstance { name: name.unwrap_or_default(), of });
+        let of = self.exercise.client.clone();
+        self.plan(at, Control::AddInstance { name: self.unused_name(&of), of });
     }
 
     /// The broker that the point's Produce request goes to, and the replicas of the partitions in that request.

@@ -7,6 +7,7 @@ mod faults;
 use std::sync::Arc;
 
 use self::faults::Recovery;
+use super::backlog::{Backlog, PART_RECORDS};
 use super::frame_faults::{Affected, FrameFaults};
 use super::history::Incident;
 use super::points::{LEAD, Point};
@@ -20,6 +21,7 @@ use crate::history::state::groups;
 use crate::lab::{Action, Lab};
 use crate::message::{Message, message};
 use crate::node::{Duration, GroupState, Instant};
+use crate::ordered::BTreeMap;
 use crate::runner::{Ending, Lifecycle};
 use crate::sim::{Event, Fault, Replayable};
 
@@ -32,6 +34,12 @@ pub(super) const DURATION_MAX: Duration = Duration::from_ms(120_000);
 const EVENTS_MAX: u64 = 100_000;
 
 const RESTART_AFTER: Duration = Duration::from_ms(500);
+
+/// A slower `handle` is shortened to this, so that a backlog adds little to the time of a check.
+const BACKLOG_PROCESSING_MAX: Duration = Duration::from_ms(300);
+/// After this idle time between the parts of a backlog, a commit by the clock is due at the next record. Each empty
+/// poll must be simulated, so a minute would make the shortest checks a fifth slower.
+const BACKLOG_PAUSE: Duration = Duration::from_ms(12_000);
 
 pub(super) enum Status {
     Running,
@@ -83,6 +91,8 @@ pub(super) struct Trial {
     /// Every event up to this instant has happened.
     reached: Instant,
     next_review: Instant,
+    /// When the last record of its backlog is sent.
+    backlog_ends: Option<Instant>,
     first_ordinal: u64,
 }
 
@@ -100,6 +110,7 @@ impl Trial {
             recoveries: Vec::new(),
             reached: lab.now(),
             next_review: lab.now() + REVIEW_EVERY,
+            backlog_ends: None,
             first_ordinal: lab.next_ordinal(),
             lab,
             trace: ProgramTrace::default(),
@@ -150,8 +161,43 @@ impl Trial {
         self.instances().all(|instance| instance.ending.is_some())
     }
 
-    pub fn with_faults(&self, points: Vec<Point>, awaits_exit: bool) -> Trial {
-        Trial { points, awaits_exit, ..self.clone() }
+    pub fn with_faults(&self, points: Vec<Point>, exercise: Arc<Exercise>, awaits_exit: bool) -> Trial {
+        Trial { points, exercise, awaits_exit, ..self.clone() }
+    }
+
+    /// Continues a run that has passed with a backlog, and without requirements. Also returns the backlog's exercise.
+    pub fn with_backlog(&self) -> Option<(Trial, Exercise)> {
+        if self.has_exited() {
+            return None;
+        }
+        let producer = self.unused_name("Producer");
+        let Backlog { sends, exercise } = Backlog::new(&self.lab, &self.trace, &self.exercise, &producer)?;
+        let without_requirements = Exercise { requirements: Vec::new(), ..Exercise::clone(&self.exercise) };
+        let mut trial = self.with_faults(Vec::new(), Arc::new(without_requirements), self.awaits_exit);
+
+        let mut at = self.now() + LEAD;
+        let programs = self.lab.programs();
+        let handler = self.trace.owners().find(|owner| programs.calls_handle(*owner));
+        let mut processing = handler.and_then(|owner| programs.processing_time(owner)).unwrap_or_default();
+        if processing > BACKLOG_PROCESSING_MAX {
+            processing = BACKLOG_PROCESSING_MAX;
+            trial.plan(at, Control::ProcessingTime { client: exercise.client.clone(), ms: processing.as_ms() as u32 });
+        }
+
+        trial.plan(at, Control::AddProducer { name: producer, config: BTreeMap::new() });
+        let between_parts = Duration(processing.0 * PART_RECORDS as u64) + BACKLOG_PAUSE;
+        for (index, send) in sends.into_iter().enumerate() {
+            at = at + if index == PART_RECORDS { between_parts } else { LEAD };
+            trial.plan(at, send);
+        }
+        trial.backlog_ends = Some(at);
+        Some((trial, exercise))
+    }
+
+    /// A name for a new client.
+    fn unused_name(&self, stem: &str) -> String {
+        let mut names = (2..).map(|number| format!("{stem}{number}"));
+        names.find(|name| self.client_named(name).is_none()).unwrap_or_default()
     }
 
     /// Executes one event, or else does what is due before the next.
@@ -275,7 +321,7 @@ impl Trial {
 
     fn deadline(&self) -> Instant {
         let ends = self.points.iter().map(|point| point.at + point.duration_max());
-        ends.chain(self.lab.begun()).max().unwrap_or_default() + DURATION_MAX
+        ends.chain(self.lab.begun()).chain(self.backlog_ends).max().unwrap_or_default() + DURATION_MAX
     }
 
     /// A requirement that is not met may still become so, so a run fails only at its time limit.

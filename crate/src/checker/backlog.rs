@@ -1,0 +1,59 @@
+//! More records for a program that has finished its data set.
+//!
+//! A data set has few records, so that each step can have each fault. But a program may commit only at every tenth
+//! record, or every few seconds. A backlog repeats the records that it has polled, with a number added to each value.
+
+use super::requirements::stored_records;
+use super::trace::ProgramTrace;
+use crate::experiment::Control;
+use crate::experiment::exercise::{Condition, Exercise};
+use crate::lab::Lab;
+
+/// A backlog arrives in two parts, and the first has this many records. It is a prime, so the second part's polls end at
+/// other counts than the first's, and a period that fits the size of a poll cannot fit it in both.
+pub(super) const PART_RECORDS: usize = 101;
+
+pub(super) struct Backlog {
+    /// Each is a [`Control::Send`].
+    pub sends: Vec<Control>,
+    /// The values that it lists are repeated like the records.
+    pub exercise: Exercise,
+}
+
+impl Backlog {
+    /// `None` if the program has polled no record, or so many that it needs no backlog.
+    pub fn new(lab: &Lab, trace: &ProgramTrace, exercise: &Exercise, producer: &str) -> Option<Backlog> {
+        let mut originals = stored_records(lab, trace);
+        originals.retain(|stored| trace.history.was_returned(&stored.record));
+        if !(1..2 * PART_RECORDS).contains(&originals.len()) {
+            return None;
+        }
+        let copies = 1..=(2 * PART_RECORDS).div_ceil(originals.len());
+
+        let mut sends = Vec::new();
+        for copy in copies.clone() {
+            sends.extend(originals.iter().map(|original| Control::Send {
+                client: producer.to_owned(),
+                topic: original.record.partition.topic.clone(),
+                key: original.key.as_ref().map(|key| String::from_utf8_lossy(key).into_owned()),
+                value: Some(numbered(&original.record.value, copy)),
+                partition: Some(original.record.partition.partition),
+            }));
+        }
+
+        let mut exercise = exercise.clone();
+        for requirement in &mut exercise.requirements {
+            if let Condition::AllIn { items, .. } = &mut requirement.condition {
+                let listed = items.values.clone();
+                for copy in copies.clone() {
+                    items.values.extend(listed.iter().map(|value| numbered(value, copy)));
+                }
+            }
+        }
+        Some(Backlog { sends, exercise })
+    }
+}
+
+fn numbered(value: &str, copy: usize) -> String {
+    format!("{value}-{copy}")
+}
