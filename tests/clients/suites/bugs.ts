@@ -31,6 +31,8 @@ interface Case {
   /** Commands of bugs/orders.py. */
   setup?: string;
   check?: string;
+  /** Its twin forwards records without a transaction, so a retry or a restart writes some again. */
+  isAtLeastOnce?: true;
   evidence: Evidence;
 }
 
@@ -157,6 +159,7 @@ export const BUGS: Record<string, Case> = {
     options: `${DEFAULT_PLAN} --service`,
     setup: "seed",
     check: "invoiced-or-dead",
+    isAtLeastOnce: true,
     evidence: { fault: "reject", text: /order-6 is in no topic/ },
   },
   "commit-before-dead-letter": {
@@ -164,6 +167,7 @@ export const BUGS: Record<string, Case> = {
     options: `${DEFAULT_PLAN} --service`,
     setup: "seed",
     check: "invoiced-or-dead",
+    isAtLeastOnce: true,
     evidence: { fault: "crash", text: /order-6 is in no topic/ },
   },
   "dead-letters-with-acks-1": {
@@ -171,6 +175,7 @@ export const BUGS: Record<string, Case> = {
     options: DEFAULT_PLAN,
     setup: "seed",
     check: "invoiced-or-dead",
+    isAtLeastOnce: true,
     evidence: { fault: "failover", text: /order-6 is in no topic/ },
   },
   "ignored-remainder": {
@@ -178,6 +183,7 @@ export const BUGS: Record<string, Case> = {
     options: `${DEFAULT_PLAN} --service`,
     setup: "seed",
     check: "invoiced-or-dead",
+    isAtLeastOnce: true,
     evidence: { fault: "reject", text: /order-9 is in no topic/ },
   },
   "partial-batch": {
@@ -185,6 +191,7 @@ export const BUGS: Record<string, Case> = {
     options: `${DEFAULT_PLAN} --service`,
     setup: "seed",
     check: "invoiced-or-dead",
+    isAtLeastOnce: true,
     evidence: { fault: "reject", text: /is in no topic/ },
   },
   "stale-commit": {
@@ -231,9 +238,11 @@ function sweep(name: string, { language, options, setup, check }: Case, variant:
 
 type Result = ReturnType<typeof sweep>;
 
-function assertPasses({ status, runs, output }: Result) {
+function assertPasses({ status, runs, output }: Result, { isAtLeastOnce }: Case) {
   assert.equal(status, 0, output);
-  assert.deepEqual(runs.flatMap(harm), [], `harmful findings, and ${output}`);
+  const accepted = isAtLeastOnce ? ["duplicate", "reordered"] : [];
+  const unexpected = runs.flatMap(harm).filter((kind) => !accepted.includes(kind));
+  assert.deepEqual(unexpected, [], `harmful findings, and ${output}`);
 }
 
 function assertDetected({ status, runs, output }: Result, evidence: Evidence) {
@@ -249,7 +258,7 @@ function assertDetected({ status, runs, output }: Result, evidence: Evidence) {
 export async function bugs(context: Context) {
   for (const [name, testCase] of Object.entries(BUGS).filter(([name]) => context.selects(name))) {
     const { evidence } = testCase;
-    await context.check(name, "twin passes", async () => assertPasses(sweep(name, testCase, "twin")));
+    await context.check(name, "twin passes", async () => assertPasses(sweep(name, testCase, "twin"), testCase));
     await context.check(name, "bug is detected", async () => assertDetected(sweep(name, testCase, "bug"), evidence));
   }
 }
