@@ -25,6 +25,7 @@ test("CI runs each test file once, except for those of a release", () => {
     files.filter((file) => !PROJECTS.test(file) && runs(file) !== 1),
     [
       "tests/book/production/lessons.test.ts",
+      "tests/book/production/settings.test.ts",
       "tests/exercises/jvm.test.ts",
       "tests/exercises/mutants.test.ts",
       "tests/java/release/listings.test.ts",

@@ -203,6 +203,9 @@ const RELEASE: Parts = {
   ],
   mutants: [nodeTests("mutants of the solutions", "tests/exercises/mutants.test.ts", published)],
   "lesson-programs": [nodeTests("the lessons' Java under faults", "tests/book/production/lessons.test.ts", published)],
+  "recommended-settings": [
+    nodeTests("the book's Java with each recommended setting", "tests/book/production/settings.test.ts", published),
+  ],
   "exercises-on-kafka": [
     using(install.java, {
       ...nodeTests("the exercises on Apache Kafka", "tests/exercises/jvm.test.ts", published),

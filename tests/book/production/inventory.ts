@@ -1,6 +1,6 @@
 // Every Java program of the book, with the scenario that it must pass, or the reason why it has none.
 import { splitListing } from "../../java/book/samples.ts";
-import { GROUP, type Inventory, RESTARTED, type Requirement, SESSION, type Scenario } from "./scenario.ts";
+import { GROUP, type Inventory, RESTARTED, type Requirement, SESSION, SHARE_GROUP, type Scenario } from "./scenario.ts";
 
 /** `rebalance` and `pause` start a second instance. */
 const OF_PROCESS = ["crash", "shutdown", "rebalance", "pause"];
@@ -9,7 +9,7 @@ const OF_HANDLE = ["throw", "hang"];
 const OF_SENDS = ["reject", "outage"];
 
 const HANDLED = { handled: true };
-const allIn = (items: object, where: object): Requirement => ({ kind: "all-in", items, in: where });
+export const allIn = (items: object, where: object): Requirement => ({ kind: "all-in", items, in: where });
 const noneIn = (items: object, where: object): Requirement => ({ kind: "none-in", items, in: where });
 const once = (items: object): Requirement => ({ kind: "no-duplicates", items });
 const same = (one: object, other: object): Requirement[] => [allIn(one, other), allIn(other, one)];
@@ -58,7 +58,7 @@ const job = (changes: Partial<Scenario>): Scenario => ({
 /** The text says that these do not act on a failed send. */
 const IGNORES_RESULT = job({ faults: [...OF_REQUESTS, "outage"] });
 
-const atLeastOnce = (input: string, changes: Partial<Scenario> = {}): Scenario => ({
+export const atLeastOnce = (input: string, changes: Partial<Scenario> = {}): Scenario => ({
   input,
   records: RECORDS,
   faults: [...OF_PROCESS, ...OF_HANDLE, ...OF_REQUESTS],
@@ -84,26 +84,45 @@ const forwarding = (input: string, topic: string, changes: Partial<Scenario>): S
   ...changes,
 });
 
+/** `method` makes the output for a record. */
+const exactlyOnce = (method: string, setup = ""): Scenario =>
+  atLeastOnce("orders", {
+    outputs: ["payments"],
+    aborted: "80",
+    setup: `${setup}
+      ProducerRecord<String, String> ${method}(${RECORD}) {
+        handle(record);
+        return new ProducerRecord<>("payments", record.value());
+      }`,
+    faults: [...OF_PROCESS, ...OF_HANDLE, ...OF_REQUESTS, ...OF_SENDS],
+    requirements: [...same(VALID, { topic: "payments" }), once({ topic: "payments" }), committed("orders")],
+  });
+
 const oneRowEach = (table: string, values = RECORDS.map(([, key]) => key)): Partial<Scenario> => ({
   tables: [table],
   requirements: [allIn({ values }, { table }), once({ table })],
 });
 
 /** The checker has no faults of a share consumer's requests. */
-const shareGroup = (input: string, { setup = "", ...changes }: Partial<Scenario>): Scenario => ({
+const shareGroup = (input: string, changes: Partial<Scenario>): Scenario => ({
   input,
   records: RECORDS,
-  client: { kind: "share-consumer", config: { "group.id": "packers", "fetch.max.wait.ms": 2000 } },
-  setup: `try (var admin = Admin.create(Map.of("bootstrap.servers", "localhost:9092"))) {
-      var earliest = new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
-      var group = new ConfigResource(ConfigResource.Type.GROUP, "packers");
-      admin.incrementalAlterConfigs(Map.of(group, List.of(earliest))).all().get();
-    }
-    props.remove("auto.offset.reset");
-    ${setup}`,
+  client: { kind: "share-consumer", config: { "group.id": SHARE_GROUP, "fetch.max.wait.ms": 2000 } },
   faults: [...OF_PROCESS, ...OF_HANDLE],
   requirements: [allIn(VALID, HANDLED)],
   ...changes,
+});
+
+export const TRANSFER = job({
+  outputs: ["debits", "credits"],
+  setup: `var debit = new ProducerRecord<>("debits", "card-1", "20");
+    var credit = new ProducerRecord<>("credits", "card-2", "20");
+    String instance = "1";`,
+  faults: [...OF_PROCESS, ...OF_REQUESTS, ...OF_SENDS],
+  requirements: [
+    ...same({ topic: "debits" }, { topic: "credits" }),
+    ...doneOrFailed(allIn({ values: ["20"] }, { topic: "debits" })),
+  ],
 });
 
 /** By the id of the listing's lab. java-listings.test.ts checks what each prints. */
@@ -143,29 +162,8 @@ export const LISTINGS: Inventory = {
     faults: [...OF_PROCESS, "throw", ...OF_REQUESTS],
     requirements: [{ kind: "row", table: "accounts", key: "shop", value: "70" }, committed("payments")],
   }),
-  transfer: job({
-    outputs: ["debits", "credits"],
-    setup: `var debit = new ProducerRecord<>("debits", "card-1", "20");
-      var credit = new ProducerRecord<>("credits", "card-2", "20");
-      String instance = "1";`,
-    faults: [...OF_PROCESS, ...OF_REQUESTS, ...OF_SENDS],
-    requirements: [
-      ...same({ topic: "debits" }, { topic: "credits" }),
-      ...doneOrFailed(allIn({ values: ["20"] }, { topic: "debits" })),
-    ],
-  }),
-  transform: atLeastOnce("orders", {
-    outputs: ["payments"],
-    aborted: "80",
-    setup: `${TRANSACTIONAL}
-      ProducerRecord<String, String> paymentFor(${RECORD}) {
-        handle(record);
-        return new ProducerRecord<>("payments", record.value());
-      }`,
-    complete: inLoop,
-    faults: [...OF_PROCESS, ...OF_HANDLE, ...OF_REQUESTS, ...OF_SENDS],
-    requirements: [...same(VALID, { topic: "payments" }), once({ topic: "payments" }), committed("orders")],
-  }),
+  transfer: TRANSFER,
+  transform: { ...exactlyOnce("paymentFor", TRANSACTIONAL), complete: inLoop },
   "stored-offsets": atLeastOnce("orders", { faults: [...OF_PROCESS, "throw"], ...oneRowEach("sales", VALID.values) }),
   "outbox-table": {
     tables: ["orders", "outbox"],
@@ -248,6 +246,7 @@ export const LESSONS: Inventory = {
   }),
   "database-writes App key": atLeastOnce("orders", {
     setup: `${TRANSACTIONAL} props.put("transactional.id", instance);`,
+    commitsEachRecord: true,
     ...oneRowEach("sales"),
   }),
   "poison-record Ledger restart": MISTAKE,
@@ -266,4 +265,20 @@ export const LESSONS: Inventory = {
   "worker-threads Shipping any finished": MISTAKE,
   "worker-threads Shipping key queued": MISTAKE,
   "worker-threads Shipping key finished": atLeastOnce("shipments"),
+};
+
+const JOB = "It is in no group. tests/exercises/production.test.ts checks it under faults.";
+
+/** By the exercise. */
+export const SOLUTIONS: Inventory = {
+  "send-before-exit": JOB,
+  "survive-a-failover": JOB,
+  "keep-the-order": JOB,
+  outbox: JOB,
+  "lose-no-order": atLeastOnce("orders"),
+  "bill-once": atLeastOnce("orders", oneRowEach("bills", VALID.values)),
+  "pass-the-poison": atLeastOnce("orders"),
+  "slow-work": atLeastOnce("orders"),
+  "worker-pool": atLeastOnce("orders"),
+  "copy-exactly-once": exactlyOnce("invoiceFor"),
 };

@@ -5,6 +5,7 @@ import { parse } from "smol-toml";
 
 import { Session } from "../../../www/pkg/steplog.js";
 import { compileExperiments } from "../../../www/scripts/experiments.ts";
+import { exercises } from "../../exercises/exercises.ts";
 import { samples } from "../../java/book/samples.ts";
 
 export type Program = [name: string, code: string];
@@ -20,6 +21,8 @@ interface File {
 export const listings = samples("en")
   .filter(({ kind }) => kind === "java")
   .map(({ lab, page, code }): Program => [lab ?? page, code]);
+
+export const solutions = exercises.map(({ name, solution }): Program => [name, solution]);
 
 const combinations = ({ knob = [] }: File): Knobs[] =>
   knob.reduce<Knobs[]>(
