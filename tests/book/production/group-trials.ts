@@ -29,6 +29,8 @@ export const REBALANCES: Trial = {
     const shared = settings.filter(({ key }) => key !== "group.instance.id");
     return {
       ...scenario,
+      // Its exception would hide one from a commit.
+      throwingSetup: "",
       overrides: { "max.poll.records": 1 },
       outputs: [...(scenario.outputs ?? []), "other"],
       client: { ...scenario.client, processing: "2 s" },

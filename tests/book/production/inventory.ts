@@ -195,7 +195,7 @@ export const LISTINGS: Inventory = {
   }),
   unreadable: atLeastOnce("payments", {
     records: WITH_INVALID,
-    throwsWithoutFaults: true,
+    throwingSetup: 'isRegistryDown = db.insertIfAbsent("starts", "first", "");',
     setup: `public static class Amounts implements Deserializer<String> {
         public String deserialize(String topic, byte[] bytes) {
           String amount = Integer.valueOf(new String(bytes)).toString();
@@ -204,7 +204,6 @@ export const LISTINGS: Inventory = {
         }
       }
       static boolean isRegistryDown;
-      isRegistryDown = db.insertIfAbsent("starts", "first", "");
       props.put("value.deserializer", Amounts.class);
       ${PROCESS}`,
   }),

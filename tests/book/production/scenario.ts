@@ -46,7 +46,8 @@ export interface Scenario {
   broker?: Config;
   /** It commits each record's offset plus 1, so a transaction's marker remains as lag. */
   commitsEachRecord?: boolean;
-  throwsWithoutFaults?: boolean;
+  /** Further set-up, which makes the first process throw even without faults. */
+  throwingSetup?: string;
   faults: string[];
   requirements: Requirement[];
 }
@@ -167,7 +168,7 @@ function exerciseOf(scenario: Scenario, java: string, settings: Setting[]): { by
     {
       name: "Listing",
       ...(input ? CONSUMER : { kind: "producer" }),
-      setup: `var timeout = Duration.ofSeconds(1);\n${groupSetup}\n${setup}\n`,
+      setup: `var timeout = Duration.ofSeconds(1);\n${groupSetup}\n${setup}\n${scenario.throwingSetup ?? ""}\n`,
       java,
       tables,
       ...client,
@@ -199,7 +200,7 @@ export function assertPasses(scenario: Scenario, code: string, settings: Setting
   const texts = failure && [failure.problem, ...failure.causes, failure.exception].map((text) => text?.en);
   assert.ok(!texts, texts?.join("\n"));
   assert.doesNotMatch(summary.en, /has no step/);
-  assert.equal(summary.en.includes("uncaught"), scenario.throwsWithoutFaults ?? false, summary.en);
+  assert.equal(summary.en.includes("uncaught"), Boolean(scenario.throwingSetup), summary.en);
 }
 
 /** A kind of test for the programs of an inventory. */
