@@ -229,7 +229,7 @@ export function verdictOf(block: Marked, whole: Outcome, language: Language): Ve
     expected !== undefined && !obstacle && !outputs.some((printed) => isExpected(printed, expected.text));
   const status = problems.length > 0 || repairs.length > 0 || hasOtherOutput ? "failed" : "passed";
   // The page leaves out the marks, `isOptional` among them, while a block runs and its commands are still to come.
-  const hasRunNothing = block.isOptional !== undefined && outcome.commands?.every(({ hasRun }) => !hasRun);
+  const hasRunNothing = block.isOptional !== undefined && whole.commands?.every(({ hasRun }) => !hasRun);
   if (status === "passed" && hasRunNothing) return skipped(text.ranNothing, ...notes);
   return { status, problems, repairs, hasOtherOutput, caveats, notes };
 }
