@@ -230,15 +230,21 @@ impl NodeFiles<'_> {
         let given = arguments.abbreviated("files", 1).unwrap_or_default().to_owned();
         let slashed = given.replace('\\', "/");
         let paths: Vec<&str> = slashed.split(',').filter(|path| !path.is_empty()).collect();
+        if paths.is_empty() && arguments.has("files") {
+            return Err(message!("sh-usage", usage = "kafka-dump-log --files FILE[,FILE]...").into());
+        }
+
         let container = self.files_of(call.node, &paths)?;
         let expanded = |path: &&str| Some(container.expand(path)).filter(|found| !found.is_empty());
         let found: Vec<String> =
             paths.iter().flat_map(|path| expanded(path).unwrap_or(vec![(*path).to_owned()])).collect();
         let args =
             arguments.0.iter().map(|field| if field.value == given { found.join(",") } else { field.value.clone() });
-        let mut outcome = container.dump(&args.collect::<Vec<_>>());
+        let args: Vec<String> = args.collect();
+        let mut outcome = container.dump(&args);
+
         // Kafka's tool only warns of a file that it does not know, and exits with 0.
-        if outcome.status == 0 && !found.iter().any(|path| dump_log::is_dumped(path)) {
+        if outcome.status == 0 && !args.iter().flat_map(|arg| arg.split(',')).any(dump_log::is_dumped) {
             outcome.error = outcome.stderr.lines().next().map(str::to_owned);
         }
         if call.prints_to_terminal

@@ -51,7 +51,7 @@ fn word(rng: &mut Rng, pieces: &[&str], count_max: u64) -> String {
 fn in_bash(directory: &Path, line: &str) -> Option<String> {
     let mut bash = Command::new("/bin/bash");
     bash.env_clear().env("LC_ALL", "C.UTF-8").env("PATH", directory).current_dir(directory);
-    let output = bash.args(["--norc", "-c", &format!("{VARIABLES}\n{line}")]).output().unwrap();
+    let output = bash.args(["--norc", "-e", "-c", &format!("{VARIABLES}\n{line}")]).output().unwrap();
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).into_owned())
 }
 

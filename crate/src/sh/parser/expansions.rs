@@ -37,6 +37,7 @@ impl Parser {
         } else if self.eat("$") {
             if let Some(c) = self.rest().chars().next().filter(|c| SPECIAL_PARAMETERS.contains(*c)) {
                 self.refuse(&format!("${c}"), message!("sh-use-variable"));
+                self.next();
             }
             Part::Text("$".to_owned())
         } else {

@@ -389,8 +389,7 @@ impl Parser {
             written.word = self.with_hyphens(&written.word);
         }
 
-        let follows_flag = !is_text && words.last().is_some_and(|last| last.source.starts_with("--"));
-        if follows_flag && written.is_list() {
+        if !is_text && written.is_template(words.last().map_or("", |last| &last.source)) {
             words.push(self.keep_braces(written));
             return Ok(true);
         }

@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 use regex_lite::Regex;
 
 use super::{Parsed, Parser, Source, SyntaxError};
+use crate::message::message;
 use crate::pasted::{half_width, is_dash};
 use crate::sh::braces::Spelling;
 use crate::sh::word::{Part, WILDCARDS, Word};
@@ -36,10 +37,14 @@ pub(super) struct WrittenWord {
 }
 
 impl WrittenWord {
-    /// Whether all of it is `{a,b}`. As the value of a flag, that is a template.
-    pub fn is_list(&self) -> bool {
-        let inner = self.spelling.syntax.strip_prefix('{').and_then(|rest| rest.strip_suffix('}'));
-        inner.is_some_and(|inner| inner.contains(','))
+    /// Whether it is `{a,b}` as the value of a flag: after the `previous` word, or after `--flag=`.
+    pub fn is_template(&self, previous: &str) -> bool {
+        let syntax = self.spelling.syntax.as_str();
+        let (flag, value) = match syntax.split_once('=') {
+            Some(attached) if syntax.starts_with("--") => attached,
+            _ => (previous, syntax),
+        };
+        flag.starts_with("--") && value.starts_with('{') && value.ends_with('}') && value.contains(',')
     }
 
     /// Whether it has `{"key":`, with or without backslashes before the quotes.
@@ -168,7 +173,13 @@ impl Parser {
 
     pub(super) fn written_word(&mut self, role: Role) -> Parsed<Option<WrittenWord>> {
         self.skip_blanks()?;
-        Ok(Some(self.adjacent_word(role)?).filter(|written| !written.word.source.is_empty()))
+        let written = self.adjacent_word(role)?;
+
+        // Depending on where a literal `$` stands, bash does not split the values in its word.
+        if written.word.is_split() && written.spelling.syntax.contains('$') {
+            self.refuse(&written.word.source, message!("sh-use-words"));
+        }
+        Ok(if written.word.source.is_empty() { None } else { Some(written) })
     }
 
     /// Empty if no word begins here.
