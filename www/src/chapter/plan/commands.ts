@@ -56,11 +56,15 @@ export interface Surroundings {
 const textOf = (lines: PastedLine[]): string => lines.map(({ line }) => line).join("\n");
 const isKafkas = ({ program }: ListedCall): boolean => /^(kafka-|kcat$|docker$)/.test(program);
 
+export const isBootstrapOption = ([name]: [string, string]): boolean => name === "bootstrap-server" || name === "b";
+
 export class CommandReader {
   readonly #console: DryRun;
   readonly #around: Surroundings;
   /** A later command may give one of these another content. */
   readonly #givenPaths = new Set<string>();
+  /** The unset variables of all lines so far. After `ID=$RANDOM`, the value of `ID` is the text `$RANDOM`. */
+  readonly #unsetSoFar = new Set<string>();
 
   constructor(console: DryRun, around: Surroundings) {
     this.#console = console;
@@ -113,6 +117,7 @@ export class CommandReader {
       const result = this.#console.enter(index > 0 && hasPrompts ? withoutInputPrompt(line) : line);
       if (result.isIncomplete && index + 1 < all.length) continue;
       this.#console.interrupt();
+      for (const name of result.unsetVariables) this.#unsetSoFar.add(name);
       return { ...result, lines: all.slice(0, index + 1) };
     }
   }
@@ -126,7 +131,7 @@ export class CommandReader {
     ]);
     const addresses = entered.calls
       .flatMap(({ addressPlaceholder }) => (block.isOptional && addressPlaceholder) || [])
-      .filter((address) => !address.includes("$") || this.#unsetIn(address, entered));
+      .filter((address) => !address.includes("$") || this.#unsetIn(address, entered.unsetVariables));
     if (files.length + addresses.length === 0) return entered;
     commands.files.push(...files);
     commands.addresses.push(...addresses);
@@ -155,8 +160,8 @@ export class CommandReader {
     return [`echo ${shellQuoted(json)} > ${shellQuoted(path)}`];
   }
 
-  #unsetIn(value: string, { unsetVariables }: DryLine): string | undefined {
-    const unset = this.#around.hasLab ? [] : unsetVariables;
+  #unsetIn(value: string, names: Iterable<string>): string | undefined {
+    const unset = this.#around.hasLab ? [] : [...names];
     return unset.find((name) => value.includes(`$${name}`) || value.includes(`\${${name}`));
   }
 
@@ -164,7 +169,12 @@ export class CommandReader {
     { placeholders: [placeholder], options, input, lacksFile, limit }: ListedCall,
     line: DryLine,
   ): Message | undefined {
-    const unset = this.#unsetIn([...options, input].join(), line);
+    // Any host reaches the chapter's cluster, also one that an earlier line has left unknown.
+    const otherOptions = options.filter((option) => !isBootstrapOption(option));
+    const unset =
+      this.#unsetIn([...options, input].join(), line.unsetVariables) ??
+      this.#unsetIn([...otherOptions, input].join(), this.#unsetSoFar);
+
     if (placeholder) return inBoth((language) => planMessages[language].template(placeholder));
     if (unset) return inBoth((language) => planMessages[language].unset(unset));
     return lacksFile && this.#around.hasLab ? undefined : limit;
@@ -174,7 +184,11 @@ export class CommandReader {
   #limitOf(entered: Entered, isForKafka: boolean, { calls, leftOut }: Commands): Message | undefined {
     const limits = entered.calls.filter(isKafkas).map((call) => this.#limitOfCall(call, entered));
     if (limits.includes(undefined)) return undefined;
-    const unset = isForKafka && limits.length === 0 && !entered.limit && this.#unsetIn(textOf(entered.lines), entered);
+    const unset =
+      isForKafka &&
+      limits.length === 0 &&
+      !entered.limit &&
+      this.#unsetIn(textOf(entered.lines), entered.unsetVariables);
     if (unset) return inBoth((language) => planMessages[language].unset(unset));
     // The rest of a loop with a syntax error would run without its head.
     const isLoop = /^\s*for \w+ in /.test(withoutShellPrompt(textOf(entered.lines)));

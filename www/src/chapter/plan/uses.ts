@@ -1,7 +1,7 @@
 // What a command or a listing does with the cluster's brokers, topics and groups.
 
 import type { JavaCheck } from "../../engine/index.js";
-import type { Call } from "./commands.js";
+import { type Call, isBootstrapOption } from "./commands.js";
 import { entriesOf } from "./given-files.js";
 
 export interface TopicUse {
@@ -148,7 +148,7 @@ export function commandUses(call: Call, getsSamples: boolean): Use[] {
       brokers(replicas),
       ...topicUses(offset === undefined ? "inspect" : "consume", [topic], largest(partition, 0) + 1),
     ]);
-  const connects = call.options.some(([name]) => name === "bootstrap-server" || name === "b");
+  const connects = call.options.some(isBootstrapOption);
   return [...(connects ? [ANY_BROKER] : []), ...toolUses(call, getsSamples), ...ofFiles].map((use) => ({
     ...use,
     isRefused: call.isRefused,
