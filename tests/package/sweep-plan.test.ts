@@ -66,6 +66,11 @@ test("the default runs refuse a write to each of five topics, however rare", () 
   assert.deepEqual(refused, [..."abcde"]);
 });
 
+test("the default runs refuse the last write to each of two topics", () => {
+  const plan = defaultPlan(forwarder(`${"a".repeat(10)}b`.repeat(2)));
+  assertHas(plan, ["reject api=Produce topic=a skip=19", "reject api=Produce topic=b skip=1"]);
+});
+
 test("the default runs have every action, and the faults that the common bugs need", () => {
   const transactional = workload("a".repeat(9), { ...CONSUMER, EndTxn: 9, TxnOffsetCommit: 9 }, 1);
   const afterFetch = ["crash api=Fetch", "crash api=Fetch ms=5", "crash api=Fetch ms=500", "shutdown api=Fetch"];

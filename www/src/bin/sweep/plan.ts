@@ -128,16 +128,24 @@ function planOtherApi(series: Series): Planned[] {
 /** The targets take turns. Each variant starts with another target, and each target in another phase. */
 function faultsOf({ api, variant: [action, ...keys], targets, rank }: Series, phase: number): Fault[] {
   const points = rotated(targets, rank).flatMap((target, index) =>
-    positions(target.length, phase + index).map((position, turn) => ({ selector: target[position] ?? [], turn })),
+    positions(action, target.length, phase + index).map((position, turn) => ({
+      selector: target[position] ?? [],
+      turn,
+    })),
   );
   points.sort((a, b) => a.turn - b.turn);
   return points.map(({ selector }) => createFault(action, api, [...keys, ...selector]));
 }
 
 /** The start, the middle and the end, beginning with `phase`, and then the middle of each gap. */
-function positions(count: number, phase: number): number[] {
+function positions(action: Action, count: number, phase: number): number[] {
   const last = count - 1;
-  return [...new Set([...rotated([0, Math.floor(last / 2), last], phase), ...spreadPoints(count)])];
+  const phases = rotated([0, Math.floor(last / 2), last], phase);
+
+  // A topic may get only two rejections. Its last write also shows an error handler that goes wrong at any earlier point.
+  if (action === "reject") phases.splice(1, 0, last);
+
+  return [...new Set([...phases, ...spreadPoints(count)])];
 }
 
 function rotated<T>(items: T[], steps: number): T[] {
