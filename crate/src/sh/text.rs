@@ -4,6 +4,7 @@ use super::{Escapes, check_length};
 use crate::message::{Message, message};
 
 const PRINTF_USAGE: &str = "printf FORMAT [VALUE]...";
+const SEQ_USAGE: &str = "seq [-f TEXT%g] [FIRST [STEP]] LAST";
 
 pub fn echo(args: &[String]) -> Result<String, Message> {
     let is_option = |arg: &&String| {
@@ -46,10 +47,17 @@ pub fn printf(args: &[String]) -> Result<String, Message> {
                 rest = after.strip_prefix('%').unwrap_or(after);
                 continue;
             }
-            let value = values.next().map_or(if conversion.starts_with('s') { "" } else { "0" }, String::as_str);
+
+            let is_number = !conversion.starts_with('s');
+            let value = values.next().map_or(if is_number { "0" } else { "" }, String::as_str);
+            let has_zeros = is_number && width.starts_with('0');
+            if is_number && !is_printed_as_written(value, width) {
+                return Err(message!("sh-only", usage = "printf %d DECIMAL"));
+            }
+
             let columns = width.trim_start_matches('-').parse().unwrap_or(0);
             check_length(text.len().saturating_add(columns))?;
-            let padding = if width.starts_with('0') { "0" } else { " " };
+            let padding = if has_zeros { "0" } else { " " };
             let padding = padding.repeat(columns.saturating_sub(value.chars().count()));
             text.extend(if width.starts_with('-') { [value, &padding] } else { [&padding, value] });
             rest = &conversion[1..];
@@ -62,8 +70,19 @@ pub fn printf(args: &[String]) -> Result<String, Message> {
     }
 }
 
+/// Bash reads `010` as octal, refuses `1.5`, and pads with zeros after the sign.
+fn is_printed_as_written(value: &str, width: &str) -> bool {
+    let Ok(number) = value.parse::<i64>() else { return false };
+    number.to_string() == value && (number >= 0 || !width.starts_with('0'))
+}
+
 pub fn seq(args: &[String]) -> Result<String, Message> {
-    let usage = || message!("sh-usage", usage = "seq [-f FORMAT] [FIRST [STEP]] LAST");
+    // The real `seq` has more options and formats, and fractions.
+    let is_beyond_console = args.iter().any(|arg| arg.starts_with('-') || arg.contains('.'));
+    let usage = || {
+        if is_beyond_console { message!("sh-only", usage = SEQ_USAGE) } else { message!("sh-usage", usage = SEQ_USAGE) }
+    };
+
     let (format, args) = match args {
         [flag, format, args @ ..] if flag == "-f" => (format.replace("%.0f", "%g"), args),
         args => ("%g".to_owned(), args),

@@ -154,3 +154,22 @@ fn escapes_are_replaced_as_in_bash_or_refused() {
     });
     assert!(percent > 50, "only {percent}% have run");
 }
+
+#[test]
+fn a_number_is_printed_as_in_bash_or_refused() {
+    let directory = tempfile::tempdir().unwrap();
+    let mut playground = Playground::open("playground-single");
+    let mut equal = 0;
+
+    for conversion in ["%d", "%4d", "%04d", "%-4d", "%04s"] {
+        for value in ["7", "0", "-7", "+7", "010", "08", "0x1f", "1.5", "a", "''"] {
+            let text = format!("printf '[{conversion}]' {value}");
+            let ours = in_console(&mut playground, &text);
+            if ours != Reading::Named {
+                assert_eq!(ours, in_bash(directory.path(), &text).map_or(Reading::Failed, Reading::Printed), "{text}");
+                equal += 1;
+            }
+        }
+    }
+    assert!(equal > 20, "only {equal} have run");
+}

@@ -393,7 +393,17 @@ impl Parser {
             words.push(self.keep_braces(written));
             return Ok(true);
         }
-        for word in self.expand_braces(written)? {
+
+        let declaration = written.word.is_declaration.then(|| written.word.source.clone());
+        let expanded = self.expand_braces(written)?;
+        // After braces, bash splits the values in a declaration as in any other word.
+        if let Some(source) = declaration
+            && expanded.len() > 1
+        {
+            self.refuse(&source, message!("sh-use-words"));
+        }
+
+        for word in expanded {
             words.push(if has_hyphens { word.with_hyphens() } else { word });
         }
         Ok(true)
