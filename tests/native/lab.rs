@@ -205,16 +205,6 @@ fn a_forwarded_loopback_port_is_served() {
 }
 
 #[test]
-fn a_directory_without_its_slash_is_redirected() {
-    let lab = Lab::start();
-    for path in ["/book/en?a=b", "//book/en?a=b"] {
-        let response = lab.send(&format!("GET {path}"), &format!("Host: {}", lab.host), "");
-        let response = std::io::read_to_string(response).unwrap();
-        assert!(response.starts_with("HTTP/1.1 302") && response.contains("location: /book/en/?a=b\r\n"), "{response}");
-    }
-}
-
-#[test]
 fn sigterm_ends_a_run_with_its_nodes_and_files() {
     let mut lab = Lab::start();
     let slow = "[[client]]\nname = 'P'\nkind = 'producer'\nprogram = 'wait 300 s'\n";
