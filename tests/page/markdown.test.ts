@@ -43,6 +43,10 @@ for (const [name, text] of Object.entries({
   "../book.toml": '[output.html.code.hidelines]\npython = "!!"\n',
   "parts/open.md": `---\ntitle: a\n\n${fence("sh", "a")}\n---\n`,
   "parts/part.md": `---\ntitle: a\n---\n## One\n${fence("sh", "one")}## Two\n${fence("sh", "{{#include two.txt}}")}`,
+  "parts/snippet.md": "<<< ./same.sh",
+  "parts/same.sh": "part\n",
+  "same.sh": "chapter\n",
+  "../same.sh": "root\n",
   "parts/two.txt": "two",
   "loop.md": "<!--@include: loop.md-->",
 })) {
@@ -77,6 +81,8 @@ test("a block has the text that its site shows", () => {
     ["<!--@include: ./parts/part.md{8,}-->", "sh: two"],
     // VitePress counts the lines of the markers inside a region.
     [fence("java", "<!--@include: A.java#send{3,3}-->"), "java: b"],
+    ["<!--@include: parts/snippet.md-->", "sh: chapter"],
+    [`import A from "@theme/A";\n\nexport the variable:\n${fence("sh", "a")}`, "sh: a"],
     ["<<< ./Folded.java#all", "java: a|/* #endregion */|b"],
     ["<<< scripts/create{sh}\n<<< Makefile", "sh: create; undefined: make"],
     [fence("java", "{{#include Twice.java:a}}"), "java: one"],
@@ -191,6 +197,7 @@ test("what a site may show in another way gets a warning with its line, and is n
     [`a\n${indented(fence("sh", "a"))}`, /^a.md:2: .*paragraph above/],
     [`<details>\n${fence("sh", "a")}</details>`, /^a.md:2: .*blank line/],
     ["- ```sh\n  a\n\nb", /^a.md:1: .*not closed/],
+    ["<<< @/same.sh", /^a.md:1: @.same.sh is read from .*, but your site may show same.sh/],
     ["<<< twice.sh#a", /^a.md:1: twice.sh has several regions "a"/],
     ["a\n<<< scripts/create", /^a.md:2: <<< scripts.create is not understood/],
     [`\u200b${fence("sh", "a")}`, /^a.md:1: .*invisible character, U\+200B/],

@@ -1,7 +1,7 @@
 // A chapter as a list of blocks, each with its set-up, cluster and expected output. A page reads its parts from the DOM,
 // and the command line from Markdown. docs/reference/chapters.md has the markup.
 
-import { KAFKA_COMMAND } from "../run/kafka-command.js";
+import { hasKafkaCommand } from "../run/kafka-command.js";
 import { ALL_BLOCKS } from "./attributes.js";
 import { isPlainKafkaJava } from "./plain-java.js";
 
@@ -10,8 +10,6 @@ const SHELL =
 /** On a container whose name the console takes for a node's. */
 const NODE_COMMAND =
   /\b(docker|podman)([ -]compose)?\s+(kill|stop|start|restart|pause|unpause)\s+(\S*(kafka|broker)|(k|node)-?\d\b)/;
-/** Such as `kafak-topics.sh`. It runs, so that it fails. */
-const MISSPELT_TOOL = /^(\$ )?(\S*\/)?[afkK]{4,6}[-_][a-z_-]+\.sh\s+--/m;
 /** A variable with a broker's address, or a file for a tool. Later blocks need them. */
 const PREPARATION = /^(\$ )?(export \w+=["']?[\w.-]+:\d?909\d|cat (?=.*<<).*\.(json|properties)\b)/m;
 export const ASSIGNMENT = /^(?:\S*[$#>] )?[ \t]*(?:export )?([A-Za-z_]\w*) ?=/gm;
@@ -80,7 +78,7 @@ function kafkaCommands(fences: Fence[]): Set<Fence> {
     const { text } = fence;
     const variables = Array.from(text.matchAll(ASSIGNMENT), ([, name]) => `$${name}`);
     const files = Array.from(text.matchAll(WRITTEN_FILE), ([, name = ""]) => name);
-    const isForKafka = [KAFKA_COMMAND, MISSPELT_TOOL, NODE_COMMAND, PREPARATION].some((pattern) => pattern.test(text));
+    const isForKafka = hasKafkaCommand(text) || NODE_COMMAND.test(text) || PREPARATION.test(text);
     if (!isForKafka && ![...variables, ...files].some((name) => readLater.has(name))) continue;
     found.add(fence);
     for (const [word] of text.replaceAll("${", "$").matchAll(/\$\w+|[\w-]+(\.\w+)?/g)) readLater.add(word);

@@ -1,6 +1,6 @@
 // Reads pasted text as a transcript: which of its lines were typed, and which were printed.
 
-import { KAFKA_COMMAND } from "./kafka-command.js";
+import { hasKafkaCommand } from "./kafka-command.js";
 import { splitAtPrompt, withoutShellPrompt } from "./prompt.js";
 
 /** Not one that is continued, nor one before an option that a narrow page has moved to the next line. */
@@ -51,8 +51,7 @@ export interface PastedLine {
 }
 
 /** Whether a line calls one of Kafka's tools, after any prompt. */
-export const callsKafka = (line: string): boolean =>
-  KAFKA_COMMAND.test(line) || KAFKA_COMMAND.test(withoutShellPrompt(line));
+export const callsKafka = (line: string): boolean => hasKafkaCommand(line) || hasKafkaCommand(withoutShellPrompt(line));
 
 type PromptTest = (line: string) => boolean;
 
@@ -64,7 +63,7 @@ function promptTestFor(lines: string[]): PromptTest {
   const used = new Set<string>();
   for (const line of lines) {
     const { prompt = "", command = "" } = splitAtPrompt(line) ?? {};
-    const isKnown = KAFKA_COMMAND.test(command) || OTHER_COMMAND.test(command);
+    const isKnown = hasKafkaCommand(command) || OTHER_COMMAND.test(command);
     if (isKnown && !/^>+$/.test(prompt)) used.add(prompt);
   }
 
@@ -159,7 +158,7 @@ export function readTranscript(text: string, isProducing: boolean): PastedLine[]
   if (text.trim() === "") return [{ line: lines[0] ?? "", kind: "input", hasPrompts: false }];
   // The next command can share its line with a key.
   const hasShellPrompt = promptTestFor(lines.map((line) => line.replace(/^.*\^[CDZ]/, "")));
-  const sharesInputPrompt = lines.some((line) => INPUT_PROMPT.test(line) && KAFKA_COMMAND.test(line));
+  const sharesInputPrompt = lines.some((line) => INPUT_PROMPT.test(line) && hasKafkaCommand(line));
   const read: PastedLine[] = [];
   let [hasPrompts, isBelowTool] = [false, false];
   const takeRecords = (): void => {
@@ -204,7 +203,7 @@ export function readTranscript(text: string, isProducing: boolean): PastedLine[]
 /** Where each of Kafka's commands stands behind a `#`, that is root's prompt, and no comment. Otherwise undefined. */
 export function rootTranscript(text: string): PastedLine[] | undefined {
   const lines = text.split("\n");
-  const tools = lines.filter((line) => KAFKA_COMMAND.test(line));
+  const tools = lines.filter((line) => hasKafkaCommand(line));
   if (tools.length === 0 || !tools.every((line) => ROOT_PROMPT.test(line))) return undefined;
   const read = readTranscript(lines.map((line) => line.replace(ROOT_PROMPT, "$ ")).join("\n"), false);
   return read.map((one) => ({ ...one, written: withoutShellPrompt(one.line) }));

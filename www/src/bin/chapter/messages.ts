@@ -50,6 +50,8 @@ const en = {
     `the region "${name}" of ${path} has no end: add a comment with \`#endregion ${name}\``,
   repeatedRegion: (path: string, name: string) =>
     `${path} has several regions "${name}". steplog includes all of them, but VitePress 1 only the first. Give each its own name`,
+  severalFiles: (path: string, file: string, other: string) =>
+    `${path} is read from ${file}, but your site may show ${other}. Use a path that is relative to the chapter`,
   noLines: (path: string) => `${path} has no lines in this range`,
   includesItself: (path: string) => `${path} includes itself`,
   includesTooMuch: (lines: number) => `the chapter already includes more than ${lines.toLocaleString("en")} lines`,
@@ -166,6 +168,8 @@ const zh: ChapterMessages = {
   unclosedRegion: (path, name) => `${path} 中的 region“${name}”没有结束：请添加注释 \`#endregion ${name}\``,
   repeatedRegion: (path, name) =>
     `${path} 中有多个名为“${name}”的 region。steplog 会全部引入，而 VitePress 1 只引入第一个。请为它们分别命名`,
+  severalFiles: (path, file, other) =>
+    `${path} 读取的是 ${file}，而你的站点显示的可能是 ${other}。请改用相对于文章的路径`,
   noLines: (path) => `${path} 在这个范围内没有任何行`,
   includesItself: (path) => `${path} 循环引入了自身`,
   includesTooMuch: (lines) => `本文引入的内容已超过 ${lines.toLocaleString("en")} 行`,

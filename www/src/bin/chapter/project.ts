@@ -11,6 +11,7 @@ import type { Language } from "../../messages/language.js";
 import { UsageError } from "../command.js";
 import { isChapter, readExperiment, readJava } from "../experiment-file.js";
 import { compileText } from "../experiment.js";
+import type { Include } from "../markdown/includes.js";
 import { CONTENT_TYPES } from "../site-server.js";
 import { type ChapterMessages, chapterMessages } from "./messages.js";
 
@@ -106,11 +107,22 @@ export class Project {
     return [beside, ...inSites].find(existsSync) ?? beside;
   }
 
-  /** `from` is the included file that has this include. VitePress' `@` is the site's root. */
-  findIncluded(path: string, from?: string): string {
-    const folders = path.startsWith("@") ? this.#siteRoots() : [from ? dirname(from) : this.#folder, this.#folder];
-    const files = folders.map((folder) => join(folder, path.replace(/^@/, "")));
-    return files.find(existsSync) ?? files[0] ?? path;
+  /**
+   * The files that an include can mean, the likeliest first. If none exists, it is the path that is missing.
+   * `from` is the included file that has this include. VitePress' `@` is the site's root, which its settings can move.
+   */
+  findIncluded({ path, syntax }: Pick<Include, "path" | "syntax">, from?: string): [string, ...string[]] {
+    if (path.startsWith("@")) {
+      const files = this.#siteRoots().map((folder) => join(folder, path.slice(1)));
+      const [first = files[0] ?? path, ...others] = new Set(files.filter(existsSync));
+      return [first, ...others];
+    }
+
+    // VitePress reads a snippet after it has put the page together, so that path starts at the chapter.
+    const own = from ? dirname(from) : this.#folder;
+    const folders = syntax === "snippet" ? [this.#folder, own] : [own, this.#folder];
+    const files = folders.map((folder) => join(folder, path));
+    return [files.find(existsSync) ?? files[0] ?? path];
   }
 
   /** The chapter that a link names as `b.md`, `b.html`, `b` or `b/`. Undefined for a URL. Throws for any other file. */

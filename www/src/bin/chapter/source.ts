@@ -81,10 +81,16 @@ export class Source {
   /** The lines of a `<<<`, whose own includes stay as they are. Undefined after a mistake. */
   snippet(include: Include, place: Place): Line[] | undefined {
     try {
-      return this.#read(this.project.findIncluded(include.path, place.origin?.file), include, place);
+      return this.#read(this.#find(include, place), include, place);
     } catch (error) {
       return void this.report(place, this.say.notIncluded(messageOf(error, this.language)));
     }
+  }
+
+  #find(include: Include, place: Place): string {
+    const [file, other] = this.project.findIncluded(include, place.origin?.file);
+    if (other) this.warn(place, this.say.severalFiles(include.path, file, other));
+    return file;
   }
 
   #readFrontMatter(text: string, place: Place): FrontMatter | undefined {
@@ -136,7 +142,7 @@ export class Source {
     if (directive.startsWith("\\")) return [{ ...line, text: directive.slice(1) }];
     try {
       const include = parseInclude(directive);
-      const file = this.project.findIncluded(include.path, line.origin?.file);
+      const file = this.#find(include, line);
       const lines = this.#read(file, include, line);
       const part = realpathSync(file) + include.region + (include.range?.join() ?? "");
       if (open.includes(part)) throw new Error(this.say.includesItself(file));

@@ -46,7 +46,9 @@ function warnOfUnread(lines: Line[], info: string, place: Place, source: Source)
 export function code(markdown: MarkdownIt, source: Source, highlight: Highlight, places: CodePlaces): void {
   const snippets = new Map<Token, { lines: Line[]; name: string }>();
   markdown.block.ruler.before("fence", "snippet", (state, start) => {
-    const snippet = parseSnippet(textAt(state, start), (path) => existsSync(source.project.findIncluded(path)));
+    const snippet = parseSnippet(textAt(state, start), (path) =>
+      existsSync(source.project.findIncluded({ path, syntax: "snippet" })[0]),
+    );
     const included = snippet && source.snippet(snippet.include, source.placeOf(start));
     if (!included) return false;
     const texts = dedent(included.map(({ text }) => `\n${text}`).join("")).split("\n");

@@ -12,8 +12,10 @@ const ATTRIBUTE = String.raw`\s+(?:[\w:-]+(?:\s*=\s*(?:"[^"]*"|'[^']*'|${EXPRESS
 const TAG_OR_COMMENT = String.raw`</?[A-Za-z][\w.-]*(?:${ATTRIBUTE})*\s*/?>|\{\s*/\*(?:(?!\*/)[^])*\*/\s*\}`;
 const INLINE = new RegExp(TAG_OR_COMMENT, "y");
 const WHOLE_LINES = new RegExp(String.raw`(?!<(?:pre|script|style)\b)(?:(?:${TAG_OR_COMMENT})[ \t]*)+$`, "my");
+/** A sentence can begin with these words too. */
+const IMPORT_OR_EXPORT = String.raw`import\s+(?=["'{*]|[\w$]+\s*(?:,|from\b))|export\s+(?=[{*]|(?:const|let|var|function|async|class|default)\b)`;
 /** It ends at a blank line outside braces. */
-const MODULE_CODE = new RegExp(String.raw`(?:import|export)\s(?:${EXPRESSION}|.|\n(?![ \t]*$))*`, "my");
+const MODULE_CODE = new RegExp(String.raw`(?:${IMPORT_OR_EXPORT})(?:${EXPRESSION}|.|\n(?![ \t]*$))*`, "my");
 
 /** Docusaurus reads a `.md` file as MDX too. */
 export const isMdx = ({ path, lines }: Source): boolean =>

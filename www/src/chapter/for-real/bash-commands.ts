@@ -1,7 +1,7 @@
 // A block of commands as bash needs it. The page's console also takes prompts, output, other hosts and containers.
 
 import { hereDocument } from "../../basics/shell-words.js";
-import { KAFKA_COMMAND } from "../../run/kafka-command.js";
+import { hasKafkaCommand } from "../../run/kafka-command.js";
 import { withoutShellPrompt } from "../../run/prompt.js";
 import { endsInput, looksLikeCommand, readTranscript, withoutInputPrompt } from "../../run/transcript.js";
 import { ADDRESS } from "../plan/cluster-file.js";
@@ -43,7 +43,7 @@ function typedLines(text: string): Typed[] {
 /** The content of a here-document stays as it is. */
 function adapted(line: string): string {
   const [command = "", ...content] = line.split(/(?=<<)/);
-  if (!KAFKA_COMMAND.test(command)) return line;
+  if (!hasKafkaCommand(command)) return line;
   const continued = command.replace(/ [\\^`][ \t]*\n/g, " \\\n").replace(/(?<!\\)\n(?=\s*-)/g, " \\\n");
   return continued.replace(TOOL, "$1.sh").replace(WRITTEN_ADDRESS, ADDRESS) + content.join("");
 }

@@ -3,7 +3,7 @@
 import type { CompileError, JavaCheck, Message } from "../../engine/index.js";
 import { inBoth } from "../../messages/error-message.js";
 import { planMessages } from "../../messages/plan.js";
-import { KAFKA_COMMAND } from "../../run/kafka-command.js";
+import { hasKafkaCommand } from "../../run/kafka-command.js";
 import { LITERAL_OR_COMMENT } from "../plain-java.js";
 
 type Kind = keyof typeof planMessages.en.notProgram;
@@ -38,7 +38,7 @@ function kindOfSyntaxError(code: string, { line }: CompileError): Kind | undefin
       const next = index + found.length + code.slice(index + found.length).search(/\S|$/);
       return lineAt(index) <= line && line <= lineAt(next);
     });
-  if (KAFKA_COMMAND.test(code)) return "shell";
+  if (hasKafkaCommand(code)) return "shell";
   if (SCALA_OR_KOTLIN.test(code)) return "otherText";
   if (isAtError(SIGNATURE)) return "signature";
   if (PROSE.test(code.split("\n")[line - 1] ?? "")) return "excerpt";
