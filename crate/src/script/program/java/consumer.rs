@@ -146,12 +146,14 @@ impl Writer<'_> {
     /// The offsets to commit, unless they are the consumer's positions.
     pub fn offsets(&self, offsets: &Offsets) -> Option<String> {
         let record = self.scope().subject;
-        let (partition, offset) = match offsets {
+        let (partition, arguments) = match offsets {
             Offsets::Polled => return None,
-            Offsets::Record => (format!("partitionOf({record})"), format!("{record}.offset() + 1")),
+            Offsets::Record => {
+                (format!("partitionOf({record})"), format!("{record}.offset() + 1, {record}.leaderEpoch(), \"\""))
+            }
             Offsets::Explicit(of, offset) => (partition(&of.topic, of.partition), number(*offset)),
         };
-        Some(format!("Map.of({partition}, new OffsetAndMetadata({offset}))"))
+        Some(format!("Map.of({partition}, new OffsetAndMetadata({arguments}))"))
     }
 
     pub fn has_workers(&self) -> bool {
