@@ -1,22 +1,9 @@
 // The reader's edit of a host's code block, which is saved with each change. The host's markup stays as it is.
 
+import { normalized, revisionOf } from "../chapter/revised-block.js";
 import { CodeBlock } from "../dom/code-block.js";
 import { SavedTexts } from "../lab/saved-texts.js";
 import { edits } from "./page-chapter.js";
-
-/** A block that is more times as long as an earlier one is another block. */
-const GROWTH_MAX = 5;
-
-/** A highlighter that runs in the browser may change the white space. */
-const normalized = (text: string): string => text.trim().replace(/\s+/g, " ");
-
-/** Whether an author may have made `text` by adding to `earlier`. */
-function isExtensionOf(earlier: string, text: string): boolean {
-  const kept = earlier.split(" ");
-  const words = text.split(" ");
-  const found = words.reduce((count, word) => count + Number(word === kept[count]), 0);
-  return found === kept.length && words.length <= GROWTH_MAX * kept.length;
-}
 
 export class BlockEdit {
   readonly block: CodeBlock;
@@ -36,12 +23,20 @@ export class BlockEdit {
     else edits.delete(block.code);
   }
 
-  /** After the author has added to the block, the reader sees the new text, and can restore an edit of the old one. */
+  /** After the author has changed the block, the reader sees the new text, and can restore an edit of the old one. */
   #backUpEarlierEdits(prefix: string): void {
-    const isOnPage = (earlier: string): boolean =>
-      CodeBlock.inside(document).some(({ text }) => normalized(text) === earlier);
-    for (const earlier of SavedTexts.keysAfter(prefix))
-      if (isExtensionOf(earlier, this.#original) && !isOnPage(earlier))
+    const earlierTexts = SavedTexts.keysAfter(prefix);
+    if (earlierTexts.length === 0) return;
+
+    const blocks = CodeBlock.inside(document).filter(({ language }) => language === this.block.language);
+    const texts = blocks.map(({ text }) => normalized(text));
+
+    // Comparing with this block first spares most blocks the comparison with the whole page.
+    const isRevisedHere = (earlier: string): boolean =>
+      revisionOf(earlier, [this.#original]) !== undefined && revisionOf(earlier, texts) === this.#original;
+
+    for (const earlier of earlierTexts)
+      if (earlier !== this.#original && isRevisedHere(earlier))
         this.#saved.addBackups(this.#name, new SavedTexts(prefix + earlier));
   }
 

@@ -1,0 +1,32 @@
+// Finds a block again after its author has changed it, so that a reader's saved edit is not lost.
+
+/** A block that has less of an earlier one's words is another block. */
+const KEPT_SHARE_MIN = 2 / 3;
+
+/** A highlighter that runs in the browser may change the white space. */
+export const normalized = (text: string): string => text.trim().replace(/\s+/g, " ");
+
+/** The length of their longest common subsequence. */
+function wordsInCommon(one: string[], other: string[]): number {
+  // For the words of `one` so far, and each prefix of `other`.
+  let lengths = new Array<number>(other.length + 1).fill(0);
+
+  for (const word of one) {
+    const next = [0];
+    for (const [index, otherWord] of other.entries()) {
+      if (word === otherWord) next.push((lengths[index] ?? 0) + 1);
+      else next.push(Math.max(lengths[index + 1] ?? 0, next[index] ?? 0));
+    }
+    lengths = next;
+  }
+  return lengths[other.length] ?? 0;
+}
+
+/** The shortest of the page's texts that keep most of the words of `earlier`, in their order. All are normalized. */
+export function revisionOf(earlier: string, texts: string[]): string | undefined {
+  const words = earlier.split(" ");
+  const candidates = texts.map((text) => ({ text, kept: wordsInCommon(words, text.split(" ")) }));
+
+  const [best] = candidates.sort((a, b) => b.kept - a.kept || a.text.length - b.text.length);
+  return best && best.kept >= KEPT_SHARE_MIN * words.length ? best.text : undefined;
+}
