@@ -37,11 +37,11 @@ pub use topic::{TopicConfig, TopicConfigs, broker_name_of, check_topic_configs};
 use typed::Value;
 pub(crate) use typed::{BrokerKey, broker_key, group_key, topic_key};
 pub use value::ConfigError;
-#[doc(hidden)]
 pub(crate) use value::described_value;
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use value::invalid;
 use value::malformed;
+#[doc(hidden)]
 pub use value::{list, shown};
 
 /// `process.roles`.
