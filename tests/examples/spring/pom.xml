@@ -24,7 +24,7 @@
 
   <build>
     <plugins>
-      <!-- Run `npm install PATH/steplog-0.5.0.tgz` in this directory first. -->
+      <!-- Run `npm install PATH/steplog-0.6.0.tgz` in this directory first. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
