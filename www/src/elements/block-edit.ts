@@ -26,7 +26,7 @@ export class BlockEdit {
   /** After the author has changed the block, the reader sees the new text, and can restore an edit of the old one. */
   #backUpEarlierEdits(prefix: string): void {
     const earlierTexts = SavedTexts.keysAfter(prefix);
-    if (earlierTexts.length === 0) return;
+    if (earlierTexts.size === 0) return;
 
     const blocks = CodeBlock.inside(document).filter(({ language }) => language === this.block.language);
     const texts = blocks.map(({ text }) => normalized(text));
