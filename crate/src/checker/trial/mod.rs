@@ -187,7 +187,7 @@ impl Trial {
         trial.plan(at, Control::AddProducer { name: producer, config: BTreeMap::new() });
         let between_parts = Duration(processing.0 * PART_RECORDS as u64) + BACKLOG_PAUSE;
         for (index, send) in sends.into_iter().enumerate() {
-            at = at + if index == PART_RECORDS { between_parts } else { LEAD };
+            at += if index == PART_RECORDS { between_parts } else { LEAD };
             trial.plan(at, send);
         }
         trial.backlog_ends = Some(at);
