@@ -1,4 +1,4 @@
-// The hundredth record ends a poll of three. The two hundredth does not.
+// The hundredth record is in the middle of a poll.
 // Problem: order-\d+-\d+ was never billed
 // Faults: crash
 int count = 0;

@@ -140,6 +140,8 @@ fn header(writer: &Writer<'_>, class: &str, state: Option<&str>, is_ascii: bool)
     let mut text = [
         format!("Client {} of the steplog experiment {}:", writer.client.name, surroundings.name),
         surroundings.title.to_string(),
+        "It makes the script's calls, and is not for production: it does not survive every".to_string(),
+        "exception, such as that of a commit during a rebalance.".to_string(),
         String::new(),
         "Needs Java 17 and Kafka 4.3. Start Apache Kafka or, if you have installed steplog,".to_string(),
     ]
