@@ -125,6 +125,7 @@ test("a mistake is neither prepared for nor skipped", () =>
     [BEGIN, /without a successful `commitTransaction/],
     [CREATE + CREATE, /already exists/],
     [CREATE.replace("kafka-topics", "kafka-to\u00adpics"), /not found/],
+    [CREATE.replace("kafka-topics", "kafka\u00adtopics"), /not found/],
     [sh(tool("console-producer", "--topic t"), ">a", "kakfa-topics.sh --list"), /not found/],
     [sh(`$ ${tool("topics", "--list")}`, "kakfa-topics.sh --list"), /not found/],
     [CREATE + sh("kafka-dump-log.sh --files /tmp/kafka-logs/t-0"), /Ignoring unknown file/],

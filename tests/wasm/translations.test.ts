@@ -74,7 +74,7 @@ test("the console's help and hints have a translation", () => {
     kafka-producer-perf-test --bootstrap-server a:1 --topic p --num-records 9999 --record-size 1 --throughput -1 --print-metrics &
     kafka-consumer-groups --describe --group biling; kafka-share-groups --describe --group billing; zkCli.sh
     echo linger.sm=1 > c; kafka-topics --bootstrap-server a:1 --list --command-config c; kafka-console-producer --property parse.key=1
-    while true
+    while true; do echo a; done
     echo $((1))
     echo && ;
     # kafka-topics --list`.split("\n");

@@ -7,6 +7,7 @@ const INVISIBLE = /\p{Cf}/gu;
 
 /** A tool with a typo or an invisible character in its name counts too. The command then runs, and fails. */
 export function hasKafkaCommand(text: string): boolean {
-  const visible = text.replace(INVISIBLE, "");
+  // A soft hyphen may stand in place of the name's own.
+  const visible = text.replaceAll("\u00ad", "-").replace(INVISIBLE, "");
   return KAFKA_COMMAND.test(visible) || MISSPELT_TOOL.test(visible);
 }
