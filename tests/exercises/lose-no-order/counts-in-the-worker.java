@@ -1,6 +1,6 @@
 // A worker that starts late has not counted its batch yet when the main thread looks.
 // Problem: was never billed
-// Faults: hang
+// Faults: shutdown, crash
 var busy = new AtomicBoolean();
 Thread.setDefaultUncaughtExceptionHandler((thread, e) -> Runtime.getRuntime().halt(1));
 while (running) {
