@@ -1,7 +1,7 @@
 //! More records for a program that has finished its data set.
 //!
 //! A data set has few records, so that each step can have each fault. But a program may commit only at every tenth
-//! record, or every few seconds. A backlog repeats the records that it has polled, with a number added to each value.
+//! record, or once a minute. A backlog repeats the records that it has polled, with a number added to each value.
 
 use super::requirements::stored_records;
 use super::trace::ProgramTrace;

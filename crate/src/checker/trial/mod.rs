@@ -37,9 +37,8 @@ const RESTART_AFTER: Duration = Duration::from_ms(500);
 
 /// A slower `handle` is shortened to this, so that a backlog adds little to the time of a check.
 const BACKLOG_PROCESSING_MAX: Duration = Duration::from_ms(300);
-/// After this idle time between the parts of a backlog, a commit by the clock is due at the next record. Each empty
-/// poll must be simulated, so a minute would make the shortest checks a fifth slower.
-const BACKLOG_PAUSE: Duration = Duration::from_ms(12_000);
+/// After this idle time between the parts of a backlog, a commit once a minute is due at the next record.
+const BACKLOG_PAUSE: Duration = Duration::from_ms(65_000);
 
 pub(super) enum Status {
     Running,

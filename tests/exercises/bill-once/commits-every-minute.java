@@ -5,7 +5,7 @@ long committedAt = System.currentTimeMillis();
 while (running) {
     for (var record : consumer.poll(Duration.ofMillis(200))) {
         db.insertIfAbsent("bills", record.value(), "charged");
-        if (System.currentTimeMillis() - committedAt > 10_000) {
+        if (System.currentTimeMillis() - committedAt > 60_000) {
             consumer.commitAsync();
             committedAt = System.currentTimeMillis();
         }
