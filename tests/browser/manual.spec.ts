@@ -58,6 +58,8 @@ test("under a sub-path, a link to a moved page or section leads to its new place
 test("a picture is shown once, and leads to its file", async ({ page }) => {
   await page.goto("/manual/en/embed/tutorial.html");
   await expect(page.locator("main :is(img, input)")).toHaveCount(1);
+  // A bare picture names no icon, so the browser asks for this one.
+  await page.route("/favicon.ico", (route) => route.fulfill({ status: 204 }));
   await page.locator("main img").click();
   await expect(page).toHaveURL("/manual/images/chapter.webp");
 });
