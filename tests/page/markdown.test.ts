@@ -182,6 +182,23 @@ It is {a}.`;
   assert.deepEqual(warnings.match(/\d+: \S+/g), ["12: <Tabs>", "14: <TabItem>", "27: {a}"]);
 });
 
+test("the code that Docusaurus shows without a plain fence is a block too", () => {
+  for (const [text, code] of [
+    [`\`\`\`\`mdx-code-block\n${fence("sh", "a")}\`\`\`\`\n${fence("sh", "b")}`, "sh: a; sh: b"],
+    [fence("mdx-code-block", "<Tabs>") + fence("sh", "a") + fence("mdx-code-block", "</Tabs>"), "sh: a"],
+    ['<CodeBlock language="bash">{`a \\\\\n  $b \\`c\\``}</CodeBlock>', "bash: a \\|  $b `c`"],
+    ['<CodeBlock\n  language="sh" title="A">\n  {`a\nb`}\n</CodeBlock>\n' + fence("sh", "c"), "sh: a|b; sh: c"],
+    ['import Part from "./parts/part.md";\n\n<Part />\n', "sh: one; sh: two"],
+    [fence("md", 'import Part from "./gone.md";', "<Part />"), 'md: import Part from "./gone.md";|<Part />'],
+  ] as const) {
+    const chapter = read(text, "a.mdx");
+    assert.deepEqual([chapter.code, chapter.mistakes], [code, ""], text);
+  }
+
+  assert.match(read('import Part from "./gone.md";\n\n<Part />', "a.mdx").mistakes, /^a.mdx:3: nothing is included/);
+  assert.match(read('<CodeBlock language="sh">{`a ${b}`}</CodeBlock>', "a.mdx").warnings, /<CodeBlock>/);
+});
+
 test("what a site may show in another way gets a warning with its line, and is no mistake", () => {
   for (const [text, warning] of [
     [fence("mermaid", "a"), /^a.md:1: this mermaid diagram/],

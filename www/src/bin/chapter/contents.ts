@@ -79,6 +79,8 @@ function chapterAt(href: string, { project }: MarkdownFile): string | undefined 
 
 /** A file to which a link leads stays a chapter, because readers can open it. */
 function withoutParts(files: MarkdownFile[]): MarkdownFile[] {
+  if (files.every(({ source }) => source.includedFiles.size === 0)) return files;
+
   const linked = new Set(
     files.flatMap((file) => linksOf(file).map((link) => chapterAt(link.getAttribute("href") ?? "", file))),
   );

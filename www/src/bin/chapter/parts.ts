@@ -21,9 +21,7 @@ const blockOrigins = (file: MarkdownFile): string[] =>
 
 function includersOf(file: MarkdownFile, chapters: MarkdownFile[]): MarkdownFile[] {
   const real = realpathSync.native(file.path);
-  return chapters.filter(
-    (other) => other !== file && [...other.project.read].some((path) => realpathSync.native(path) === real),
-  );
+  return chapters.filter((other) => other !== file && other.source.includedFiles.has(real));
 }
 
 /**

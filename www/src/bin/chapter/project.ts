@@ -72,8 +72,8 @@ export class Project {
   /** The chapter's, as the user has written it. */
   readonly #folder: string;
   readonly root: string;
-  /** By language: how a line begins that the project's mdBook hides. */
-  readonly hiddenLinePrefixes: Table;
+  readonly #mdBookFolder: string | undefined;
+  #hiddenLinePrefixes: Table | undefined;
 
   /** `given` are the paths of the command line. A folder among them can be the project. */
   constructor(chapterFolder: string, given: string[] = []) {
@@ -86,7 +86,13 @@ export class Project {
       nearestWith("package.json") ??
       above.findLast((it) => [".", ...given].some((named) => it === realpathSync(named))) ??
       folder;
-    this.hiddenLinePrefixes = hiddenLinePrefixesIn(nearestWith(MDBOOK_FILE));
+    this.#mdBookFolder = nearestWith(MDBOOK_FILE);
+  }
+
+  /** By language: how a line begins that the project's mdBook hides. */
+  get hiddenLinePrefixes(): Table {
+    this.#hiddenLinePrefixes ??= hiddenLinePrefixesIn(this.#mdBookFolder);
+    return this.#hiddenLinePrefixes;
   }
 
   /** Whether an existing file is inside the project, once symbolic links are resolved. */

@@ -1,4 +1,5 @@
-// A chapter's lines, with the files that it includes in the syntax of VitePress or mdBook. Each line keeps its place.
+// A chapter's lines, with the files that it includes in the syntax of VitePress, mdBook or Docusaurus. Each line
+// keeps its place.
 
 import { realpathSync } from "node:fs";
 import { dirname } from "node:path";
@@ -9,6 +10,7 @@ import { isChapter, readJava } from "../experiment-file.js";
 import { type FrontMatter, readFrontMatter } from "./front-matter.js";
 import { type ChapterMessages, chapterMessages } from "./messages.js";
 import { Project } from "./project.js";
+import { withPlainFences } from "../markdown/docusaurus.js";
 import { INCLUDE, type Include, parseInclude, selectLines } from "../markdown/includes.js";
 
 /** A few files that each include the next one several times would fill the memory. */
@@ -35,6 +37,8 @@ export class Source {
   readonly lines: Line[];
   /** Markup that cannot mean what its author wanted, each as `FILE:LINE: why`. */
   readonly mistakes: string[] = [];
+  /** The real path of each file that it includes. */
+  readonly includedFiles = new Set<string>();
   /** The line of each warning, by its text. */
   readonly #warnings = new Map<string, number>();
   #includedLines = 0;
@@ -45,11 +49,9 @@ export class Source {
     const text = withLineFeeds(readJava(path, language));
     this.project = new Project(dirname(path), given);
     this.frontMatter = this.#readFrontMatter(text, { line: 1 });
-    this.lines = text
-      .split("\n")
-      .map((text, index) => ({ text, line: index + 1 }))
-      .slice(this.frontMatter?.lineCount)
-      .flatMap((line) => this.#expand(line, [realpathSync(path)]));
+
+    const lines = text.split("\n").map((text, index) => ({ text, line: index + 1 }));
+    this.lines = this.#expandAll(lines.slice(this.frontMatter?.lineCount), [realpathSync(path)]);
   }
 
   get say(): ChapterMessages {
@@ -105,10 +107,12 @@ export class Source {
     if (this.#includedLines > INCLUDED_LINES_MAX) throw new Error(this.say.includesTooMuch(INCLUDED_LINES_MAX));
 
     const text = withLineFeeds(this.project.readIncluded(file, this.language)).replace(/\n$/, "");
+    this.includedFiles.add(realpathSync.native(file));
+
     const placeOf = (line: number): Place => ({ line: place.line, origin: { file, line } });
     const all = text.split("\n").map((text, index) => ({ text, ...placeOf(index + 1) }));
 
-    const dropsFrontMatter = include.syntax === "comment" && isChapter(file) && !include.range;
+    const dropsFrontMatter = ["comment", "import"].includes(include.syntax) && isChapter(file) && !include.range;
     const frontMatter = dropsFrontMatter ? this.#readFrontMatter(text, placeOf(1)) : undefined;
 
     const selection = selectLines(all.slice(frontMatter?.lineCount), include);
@@ -120,7 +124,34 @@ export class Source {
     return selection.lines;
   }
 
-  /** Both generators replace an include wherever it is, also in code. `open` are the parts that are being included. */
+  /** `open` are the parts that are being included. */
+  #expandAll(lines: Line[], open: string[]): Line[] {
+    const readPartial = (path: string, line: Line): Line[] => {
+      try {
+        return this.#include({ syntax: "import", path, region: "" }, line, open);
+      } catch (error) {
+        this.report(line, this.say.notIncluded(messageOf(error, this.language)));
+        return [];
+      }
+    };
+    return withPlainFences(
+      lines.flatMap((line) => this.#expand(line, open)),
+      readPartial,
+    );
+  }
+
+  #include(include: Include, line: Line, open: string[]): Line[] {
+    const file = this.#find(include, line);
+    const lines = this.#read(file, include, line);
+
+    const part = realpathSync(file) + include.region + (include.range?.join() ?? "");
+    if (open.includes(part)) throw new Error(this.say.includesItself(file));
+
+    if (include.syntax === "import") return this.#expandAll(lines, [...open, part]);
+    return lines.flatMap((included) => this.#expand(included, [...open, part]));
+  }
+
+  /** VitePress and mdBook replace an include wherever it is, also in code. */
   #expand(line: Line, open: string[]): Line[] {
     const [start = "", ...pieces] = line.text.split(INCLUDE);
     // In a list or a quotation, each line begins as the first does.
@@ -141,12 +172,7 @@ export class Source {
   #replace(directive: string, line: Line, open: string[]): Line[] {
     if (directive.startsWith("\\")) return [{ ...line, text: directive.slice(1) }];
     try {
-      const include = parseInclude(directive);
-      const file = this.#find(include, line);
-      const lines = this.#read(file, include, line);
-      const part = realpathSync(file) + include.region + (include.range?.join() ?? "");
-      if (open.includes(part)) throw new Error(this.say.includesItself(file));
-      return lines.flatMap((included) => this.#expand(included, [...open, part]));
+      return this.#include(parseInclude(directive), line, open);
     } catch (error) {
       const why = this.say.notIncluded(messageOf(error, this.language));
       // A sentence may only mention the syntax.

@@ -35,7 +35,7 @@ function warnOfUnread(lines: Line[], info: string, place: Place, source: Source)
   const language = languageOf(info);
   if (DRAWN.test(language)) source.warn(place, say.diagram(language));
   if (/^(math|katex)$/.test(language)) source.warn(place, say.mathematics);
-  const option = /^\{[a-z][\w-]*\}|^(mdx-code-block|admonish)|\b(file=\S+|del=["'/]\S+)/.exec(info)?.[0];
+  const option = /^\{[a-z][\w-]*\}|^admonish|\b(file=\S+|del=["'/]\S+)/.exec(info)?.[0];
   if (option) source.warn(place, say.unknownOption(option));
   for (const line of lines) {
     const found = FOREIGN_INCLUDE.exec(line.text) ?? /\[!code .*?\]/.exec(line.text);

@@ -11,7 +11,7 @@ export const INCLUDE = /(<!--\s*@include:.*?-->|\\?\{\{\s*#include\s[^}]*\}\})/;
 const SNIPPET = /^<<<\s*([^<\s].*?)(?<!\s)(?:#([^\s{[/]+))?(?:\s*\{([\d,-]*)\s*([\w#+-]*)[^}]*\})?(?:\s*(\[.*\]))?\s*$/;
 
 export interface Include {
-  syntax: "comment" | "snippet" | "mdBook";
+  syntax: "comment" | "snippet" | "mdBook" | "import";
   path: string;
   /** Empty for the whole file. */
   region: string;

@@ -19,7 +19,7 @@ const MODULE_CODE = new RegExp(String.raw`(?:${IMPORT_OR_EXPORT})(?:${EXPRESSION
 
 /** Docusaurus reads a `.md` file as MDX too. */
 export const isMdx = ({ path, lines }: Source): boolean =>
-  /\.mdx$/i.test(path) || lines.some(({ text }) => /^import .* from ["']@(theme|site)\//.test(text));
+  /\.mdx$/i.test(path) || lines.some(({ text }) => /^import .* from ["'](@(theme|site)\/|.*\.mdx?["'])/.test(text));
 
 function matchAt(pattern: RegExp, text: string, offset: number): string | undefined {
   pattern.lastIndex = offset;
