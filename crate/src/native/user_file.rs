@@ -12,10 +12,21 @@ const LINKS_MAX: usize = 40;
 /// Writes a complete new file beside `path`, and then renames it. A symbolic link stays, and an existing file keeps its
 /// mode. The error says what has become of the file, and the caller names it.
 pub(super) fn write(path: &Path, contents: &[u8]) -> io::Result<()> {
-    write_and_rename(path, contents).map_err(|error| {
-        let outcome = if path.exists() { "The file is unchanged." } else { "The file was not created." };
-        io::Error::new(error.kind(), format!("{error}. {outcome}"))
+    write_and_rename(path, contents).map_err(|error| with_outcome(&error, path))
+}
+
+/// Fails with `AlreadyExists` rather than replace anything. A failure leaves no part of the new file.
+pub(super) fn create(path: &Path, contents: &[u8]) -> io::Result<()> {
+    let file = File::create_new(path)?;
+    fill(file, contents, None).map_err(|error| {
+        discard(path);
+        with_outcome(&error, path)
     })
+}
+
+fn with_outcome(error: &io::Error, path: &Path) -> io::Error {
+    let outcome = if path.exists() { "The file is unchanged." } else { "The file was not created." };
+    io::Error::new(error.kind(), format!("{error}. {outcome}"))
 }
 
 fn write_and_rename(path: &Path, contents: &[u8]) -> io::Result<()> {
@@ -24,12 +35,14 @@ fn write_and_rename(path: &Path, contents: &[u8]) -> io::Result<()> {
 
     let temporary = target.with_file_name(format!(".steplog-{:016x}.tmp", random_seed()));
     let file = File::create_new(&temporary)?;
-    let result = fill(file, contents, permissions).and_then(|()| os::rename(&temporary, &target));
-    if result.is_err() {
-        // The first error is the one to report.
-        let _ = fs::remove_file(&temporary);
-    }
-    result
+    fill(file, contents, permissions)
+        .and_then(|()| os::rename(&temporary, &target))
+        .inspect_err(|_| discard(&temporary))
+}
+
+/// Removes a new file that is incomplete. The error that has left it so is the one to report.
+fn discard(path: &Path) {
+    let _ = fs::remove_file(path);
 }
 
 /// Unlike `canonicalize`, it also follows a link whose target does not exist yet.

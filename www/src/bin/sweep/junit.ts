@@ -18,7 +18,7 @@ export function discardJunit(path: string): void {
     if (lstatSync(path).isSymbolicLink()) truncateSync(path);
     else rmSync(path);
   } catch (cause) {
-    throw junitError(path, cause);
+    throw new UsageError(`--junit ${path}: ${messageOf(cause)}`, { cause });
   }
 }
 
@@ -27,12 +27,9 @@ export async function saveJunit(path: string, summary: Summary, sweepName: strin
   try {
     await replaceFile(path, junitXml(summary, sweepName));
   } catch (cause) {
-    throw junitError(path, cause);
+    throw new UsageError(`--junit: ${messageOf(cause)}`, { cause });
   }
 }
-
-const junitError = (path: string, cause: unknown): UsageError =>
-  new UsageError(`--junit ${path}: ${messageOf(cause)}`, { cause });
 
 /** XML cannot express these characters at all. */
 const text = (value: string): string =>

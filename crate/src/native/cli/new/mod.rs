@@ -1,6 +1,7 @@
 //! `steplog new`: writes a lesson to start from. The npm package has the same templates and schema.
 
 use std::fs;
+use std::io::ErrorKind;
 use std::path::Path;
 
 use super::{Outcome, print_output};
@@ -35,10 +36,12 @@ pub fn execute(Arguments { name, from, lang }: Arguments) -> Result<(), Outcome>
 
 fn create(path: &str, text: &str) -> Result<Option<String>, String> {
     let path = Path::new(path);
-    if path.symlink_metadata().is_ok() {
-        return Ok(Some(path.is_file().then(|| fs::read_to_string(path).ok()).flatten().unwrap_or_default()));
-    }
     path.parent().map_or(Ok(()), fs::create_dir_all).map_err(|error| error.to_string())?;
-    user_file::write(path, text.as_bytes()).map_err(|error| error.to_string())?;
-    Ok(None)
+
+    match user_file::create(path, text.as_bytes()) {
+        Ok(()) => Ok(None),
+        Err(error) if error.kind() != ErrorKind::AlreadyExists => Err(error.to_string()),
+        Err(_) if path.is_file() => Ok(Some(fs::read_to_string(path).unwrap_or_default())),
+        Err(_) => Ok(Some(String::new())),
+    }
 }
