@@ -10,6 +10,7 @@ import { newDirectory, steplog } from "./project.ts";
 
 const DESCRIBE = sh(tool("topics", "--describe --topic t"));
 const REPLICATED = sh(tool("topics", "--create --topic t --replication-factor 3"));
+const PRODUCE = tool("console-producer", "--topic t");
 const ACLS = tool("acls", "--list");
 const MOVE = '{"version":1,"partitions":[{"topic":"t","partition":1,"replicas":[0,2]}]}';
 const REASSIGN = sh(tool("reassign-partitions", "--execute --reassignment-json-file move.json"));
@@ -126,6 +127,14 @@ test("a mistake is neither prepared for nor skipped", () =>
     [CREATE + CREATE, /already exists/],
     [CREATE.replace("kafka-topics", "kafka-to\u00adpics"), /not found/],
     [CREATE.replace("kafka-topics", "kafka\u00adtopics"), /not found/],
+    [CREATE.replace("kafka-topics", "kafka-to\u200bpics"), /U\+200B/],
+    [sh(`echo a | docker exec kafka ${PRODUCE}`), /no -i/],
+    [sh(`docker exec kafka ${PRODUCE}`, ">a"), /no -i/],
+    [sh(`echo a | kubectl exec kafka-0 -- ${PRODUCE}`), /no -i/],
+    [sh(`echo a | docker exec kafka bash -c '${PRODUCE}'`), /no -i/],
+    [sh(`echo a | docker exec -it kafka ${PRODUCE}`), /Docker refuses/],
+    [sh("T=x", `docker exec kafka bash -c '${tool("topics", "--list --topic $T")}'`), /not in the container/],
+    [sh("B=localhost:9092 kafka-topics.sh --bootstrap-server $B --list"), /before it carries out the assignment/],
     [sh(tool("console-producer", "--topic t"), ">a", "kakfa-topics.sh --list"), /not found/],
     [sh(`$ ${tool("topics", "--list")}`, "kakfa-topics.sh --list"), /not found/],
     [CREATE + sh("kafka-dump-log.sh --files /tmp/kafka-logs/t-0"), /Ignoring unknown file/],
@@ -139,6 +148,17 @@ test("a mistake is neither prepared for nor skipped", () =>
     [java('producer.send(new ProducerRecord<>("t", "v" + 1);'), /expected/],
     [java(SEND.replace("ProducerRecord", "ProducerRecrod")), /ProducerRecord/],
     [`<step-command>\n\n${sh(ACLS)}</step-command>`, /no authorizer/],
+  ]));
+
+test("a container gets the input and the variables that its command passes", () =>
+  expectLast("passed", [
+    [sh(`echo a | docker exec -i kafka ${PRODUCE}`), /^/],
+    [sh(`echo a | docker compose exec -T kafka ${PRODUCE}`), /^/],
+    [sh(`docker exec kafka bash -c "echo a | ${PRODUCE}"`), /^/],
+    [sh(`docker exec -it kafka ${PRODUCE}`, ">a"), /^/],
+    [sh("T=x", `docker exec kafka bash -c "${tool("topics", "--create --topic $T")}"`), /Created topic x/],
+    [sh("T=x", `docker exec -e T="$T" kafka bash -c '${tool("topics", "--create --topic $T")}'`), /Created topic x/],
+    [sh("T=x", `docker exec kafka bash -c 'T=y; ${tool("topics", "--create --topic $T")}'`), /Created topic y/],
   ]));
 
 test("a cluster with markup gets nothing, and passes with the markup that check prints", async () => {

@@ -20,6 +20,8 @@ console-no-script-files = this console runs a script's lines, but not its file
 console-see-help = `help` lists the commands of this console
 console-variable-name = a variable's name has only letters, digits and `_`
 console-variable-limit = the console is limited to { $max } variables: remove one with `unset`
+console-variable-in-front = bash expands `${ $name }` before it carries out the assignment in front of the command: set `{ $name }` on a line of its own
+console-variable-outside-container = `{ $name }` is set here, but not in the container: put the script in double quotes, or pass the variable with `-e`
 console-variable-unset = `{ $name }` is not set, so it stays as written: set it with `export { $name }=VALUE`
 console-sleep-limit = `sleep` takes from 0 to { $max } seconds here
 console-line-limit = a line is limited to { $max } commands and { $mebibytes } MiB of text here

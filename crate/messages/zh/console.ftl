@@ -20,6 +20,8 @@ console-no-script-files = 终端不能执行脚本文件，但可以执行其中
 console-see-help = 输入 `help` 可以查看终端支持的命令
 console-variable-name = 变量名只能包含字母、数字和 `_`
 console-variable-limit = 终端最多有 { $max } 个变量：请用 `unset` 删除一个
+console-variable-in-front = bash 先展开 `${ $name }`，再执行命令前面的赋值：请另起一行设置 `{ $name }`
+console-variable-outside-container = 变量 `{ $name }` 只在这里设置了，容器里没有：请给脚本改用双引号，或者用 `-e` 传入这个变量
 console-variable-unset = 变量 `{ $name }` 没有设置，所以保持原样：可以用 `export { $name }=VALUE` 设置
 console-sleep-limit = 这里的 `sleep` 只接受 0 到 { $max } 秒
 console-line-limit = 一行命令最多执行 { $max } 条命令、处理 { $mebibytes } MiB 文本

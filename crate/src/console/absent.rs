@@ -3,7 +3,7 @@
 use super::arguments::flag_name;
 use super::commands::Call;
 use super::corrections::Corrector;
-use super::outcome::Outcome;
+use super::outcome::{NOT_FOUND, Outcome};
 use crate::message::message;
 use crate::sh::{self, Operation, Word};
 use crate::spelling::{is_typo, nearest_within};
@@ -117,12 +117,12 @@ impl Corrector<'_> {
         {
             return Outcome::refusal(message!("console-no-script-files")).instead(script.trim_end());
         }
-        let missing = Outcome { status: 127, ..Outcome::error(format!("{name}: command not found")) };
+        let missing = Outcome { status: NOT_FOUND, ..Outcome::error(format!("{name}: command not found")) };
         match meant_command(name).as_deref() {
             Some(known) => match ToolKind::from_name(known) {
                 Some(kind) if !call.args.is_empty() => Outcome {
                     stderr: missing.stderr,
-                    status: 127,
+                    status: NOT_FOUND,
                     ..self.correct_arguments(known, kind, arguments, None)
                 },
                 _ => missing.correct(arguments.after(known)),

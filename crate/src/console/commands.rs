@@ -7,7 +7,7 @@ use super::{Arguments, Check, EditedFile};
 use crate::message::message;
 use crate::node::{Duration, EventId};
 use crate::sh::{self, Field, quote};
-use crate::tools::command_line::{DUMP_LOG, help};
+use crate::tools::command_line::{ContainerInput, DUMP_LOG, help};
 use crate::tools::{AbsentTool, ToolKind};
 
 const SLEEP_SECONDS_MAX: u64 = 3_600;
@@ -35,6 +35,7 @@ pub(super) struct Call<'a> {
     pub args: &'a [String],
     /// All of standard input, unless that is the terminal.
     pub input: Option<&'a str>,
+    pub container_input: ContainerInput,
     pub prints_to_terminal: bool,
     /// Whether it ends the command line.
     pub is_last: bool,

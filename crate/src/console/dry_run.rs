@@ -12,7 +12,7 @@ use super::no_cluster::NoCluster;
 use super::outcome::{Done, Outcome};
 use super::placeholders::{is_placeholder, is_placeholder_of};
 use super::spelling::update_flags;
-use super::variables::Variables;
+use super::variables::{Unset, Variables};
 use super::{Arguments, Console};
 use crate::experiment::{Experiment, Signal};
 use crate::message::{Message, message};
@@ -37,8 +37,9 @@ pub struct DryLine {
     #[serde(skip_serializing_if = "Option::is_none")]
     limit: Option<Message>,
     calls: Vec<ListedCall>,
-    /// Without those whose name is a misspelling of one that is set.
-    unset_variables: Vec<String>,
+    /// The first variable in the line that is left to the reader.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unset_variable: Option<String>,
 }
 
 /// A command that needs the cluster.
@@ -59,6 +60,9 @@ struct ListedCall {
     input: String,
     /// The arguments that stand for a value of the reader's.
     placeholders: Vec<String>,
+    /// A variable that is left to the reader, and has reached its arguments or its input.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unset_variable: Option<String>,
     /// As it is written, if the broker's address is one of those or an unset variable.
     #[serde(skip_serializing_if = "Option::is_none")]
     address_placeholder: Option<String>,
@@ -110,22 +114,8 @@ impl DryRun {
 }
 
 impl DryLine {
-    pub(super) fn note_unset(&mut self, name: &str, variables: &Variables) {
-        if !variables.has_similar(name) && !self.unset_variables.iter().any(|known| known == name) {
-            self.unset_variables.push(name.to_owned());
-        }
-    }
-}
-
-impl ListedCall {
-    fn of(call: &Call<'_>, arguments: &Arguments) -> ListedCall {
-        let options = arguments.flags().map(|(_, name, value)| (name.to_owned(), value.unwrap_or("").to_owned()));
-        ListedCall {
-            program: call.name.to_owned(),
-            options: options.collect(),
-            operands: call.operands().into_iter().map(str::to_owned).collect(),
-            ..ListedCall::default()
-        }
+    pub(super) fn note_unset(&mut self, name: &str) {
+        self.unset_variable.get_or_insert_with(|| name.to_owned());
     }
 }
 
@@ -144,19 +134,32 @@ fn placeholders(arguments: &Arguments) -> Vec<String> {
 }
 
 /// Also `host:port`.
-fn address_placeholder(kind: ToolKind, arguments: &Arguments) -> Option<String> {
+fn address_placeholder(kind: ToolKind, arguments: &Arguments, variables: &Variables) -> Option<String> {
     let takes_ids = matches!(kind, ToolKind::ReassignPartitions | ToolKind::LogDirs);
     let is_address =
         |flag: &str| matches!(flag, "bootstrap-server" | "b" | "zookeeper") || flag == "broker-list" && !takes_ids;
     let (index, _, value) = arguments.flags().find(|(_, flag, _)| is_address(flag))?;
-    let has_named_port = value?.rsplit_once(':').is_some_and(|(_, port)| port.starts_with(char::is_alphabetic));
-    let is_one = has_named_port || is_placeholder_of("topic", value?) || value?.contains(['$', '{']);
+    let address = value?;
+
+    let is_one = if address.contains('$') {
+        variable_for_reader(variables, address).is_some()
+    } else {
+        let has_named_port = address.rsplit_once(':').is_some_and(|(_, port)| port.starts_with(char::is_alphabetic));
+        has_named_port || is_placeholder_of("topic", address) || address.contains('{')
+    };
     is_one.then(|| arguments.0[index + 1].source.clone())
+}
+
+fn variable_for_reader(variables: &Variables, text: &str) -> Option<String> {
+    match variables.unexpanded_in(text) {
+        Some((name, Unset::LeftToReader)) => Some(name.to_owned()),
+        _ => None,
+    }
 }
 
 impl Shell<'_> {
     pub fn list_call(&mut self, call: &Call<'_>) -> Outcome {
-        self.list(ListedCall::of(call, &Arguments::new(call.args)))
+        self.list(self.listed(call, &Arguments::new(call.args)))
     }
 
     pub fn list_tool(&mut self, call: &Call<'_>, kind: ToolKind) -> Done {
@@ -177,13 +180,25 @@ impl Shell<'_> {
             reads_terminal: call.input.is_none() && kind.reads_input(call.args),
             input: call.input.unwrap_or_default().to_owned(),
             placeholders: placeholders(&given),
-            address_placeholder: address_placeholder(kind, &given),
+            address_placeholder: address_placeholder(kind, &given, &self.console.variables),
             properties,
             files: environment.text_files.into_values().collect(),
             lacks_file: missing.is_some(),
             limit: missing.or(is_secured.then(|| message!("console-no-security"))).or(limit),
-            ..ListedCall::of(call, if refusal.is_some() { &updated } else { &given })
+            ..self.listed(call, if refusal.is_some() { &updated } else { &given })
         }))
+    }
+
+    fn listed(&self, call: &Call<'_>, arguments: &Arguments) -> ListedCall {
+        let flags = || arguments.flags().map(|(_, name, value)| (name, value.unwrap_or("")));
+        let mut values = flags().map(|(_, value)| value).chain(call.input);
+        ListedCall {
+            program: call.name.to_owned(),
+            options: flags().map(|(name, value)| (name.to_owned(), value.to_owned())).collect(),
+            operands: call.operands().into_iter().map(str::to_owned).collect(),
+            unset_variable: values.find_map(|text| variable_for_reader(&self.console.variables, text)),
+            ..ListedCall::default()
+        }
     }
 
     fn list(&mut self, call: ListedCall) -> Outcome {

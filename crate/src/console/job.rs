@@ -8,6 +8,7 @@ use super::limits::as_limit;
 use super::line_outcome::{CommandFailure, LineOutcome};
 use super::outcome::Outcome;
 use super::pipeline::Pipeline;
+use super::variables::Unset;
 use super::{Check, Cluster, Console, TerminalLineKind};
 use crate::message::{Message, message};
 use crate::node::{ConsoleInput, EventId};
@@ -35,10 +36,8 @@ pub(super) struct Job {
     pub failure: Option<CommandFailure>,
     /// The first limit of the console that the current pipeline has met.
     limit: Option<Message>,
-    /// Whether the words of the current command have a variable that is not set.
-    pub has_unset_variable: bool,
-    /// All that the line has used so far.
-    unset_variables: BTreeSet<String>,
+    /// The variables that the current command seems to have, but that bash would not give it.
+    pub hidden_variables: BTreeMap<String, Unset>,
     pub has_process: bool,
     pub reads_terminal: bool,
     /// A loop prints each hint and offer once.
@@ -62,12 +61,6 @@ impl Job {
 
     pub fn has_more(&self) -> bool {
         self.next < self.script.len()
-    }
-
-    /// Whether a variable that is not set has stayed in this text.
-    pub fn has_unset_variable_in(&self, text: &str) -> bool {
-        let mut names = self.unset_variables.iter();
-        names.any(|name| text.contains(&format!("${name}")) || text.contains(&format!("${{{name}}}")))
     }
 
     pub fn spend(&mut self, commands: usize, bytes: usize) -> Check {
@@ -232,6 +225,8 @@ impl Scope for Shell<'_> {
     fn variable(&self, name: &str) -> Option<String> {
         if name == "?" {
             Some(self.job.status.to_string())
+        } else if self.job.hidden_variables.contains_key(name) {
+            None
         } else {
             self.console.variables.get(name, self.console.files.directory())
         }
@@ -242,12 +237,22 @@ impl Scope for Shell<'_> {
     }
 
     fn note_unset(&mut self, name: &str) {
-        self.job.has_unset_variable = true;
-        self.job.unset_variables.insert(name.to_owned());
-        if let Some(line) = &mut self.console.dry_line {
-            line.note_unset(name, &self.console.variables);
+        let reason = match self.job.hidden_variables.get(name) {
+            Some(reason) => *reason,
+            None if self.console.variables.has_similar(name) => Unset::Misspelt,
+            None => Unset::LeftToReader,
+        };
+        self.console.variables.note_unexpanded(name, reason);
+        if reason == Unset::LeftToReader
+            && let Some(line) = &mut self.console.dry_line
+        {
+            line.note_unset(name);
         }
-        let hint = message!("console-variable-unset", name);
-        self.hint(&hint);
+
+        self.hint(&match reason {
+            Unset::LeftToReader | Unset::Misspelt => message!("console-variable-unset", name),
+            Unset::AssignedInFront => message!("console-variable-in-front", name),
+            Unset::OutsideContainer => message!("console-variable-outside-container", name),
+        });
     }
 }

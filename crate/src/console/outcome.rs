@@ -3,6 +3,9 @@
 use crate::message::Message;
 use crate::node::Duration;
 
+/// Bash's exit code for a command that does not exist.
+pub(super) const NOT_FOUND: i32 = 127;
+
 /// The error is an outcome too, so that a check can end a command.
 pub(super) type Done = Result<Outcome, Box<Outcome>>;
 

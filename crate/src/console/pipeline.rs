@@ -6,7 +6,7 @@ use super::absent::{followed_file, meant_command};
 use super::job::Shell;
 use super::limits::as_limit;
 use super::line_outcome::CommandFailure;
-use super::outcome::{Offer, Outcome};
+use super::outcome::{NOT_FOUND, Offer, Outcome};
 use super::stage::{Copied, Sink, Stage};
 use super::{Check, ConsoleEventKind, Process, TerminalLineKind, pasted_characters};
 use crate::message::{Message, message};
@@ -200,7 +200,7 @@ impl Shell<'_> {
             self.write(&Sink::Pipe, &text)?;
             self.job.status = status;
         }
-        if outcome.status != 0 && !outcome.hints.is_empty() {
+        if outcome.status == NOT_FOUND || outcome.status != 0 && !outcome.hints.is_empty() {
             outcome.hints.extend(pasted_characters(&source));
         }
         if let Some(pause) = self.hinted(outcome).pause {

@@ -7,10 +7,11 @@ use super::commands::Call;
 use super::job::Shell;
 use super::outcome::Outcome;
 use super::pipeline::reads_pipe;
+use super::variables::Unset;
 use crate::message::message;
-use crate::sh::{Command, Field, Filter, Redirection, Repair, Stream, Word};
-use crate::tools::ToolKind;
-use crate::tools::command_line::Launch;
+use crate::ordered::BTreeMap;
+use crate::sh::{Command, Field, Filter, Redirection, Stream, Word};
+use crate::tools::command_line::{ContainerInput, Launch};
 
 /// A filter, and the files to which `tee` copies its output.
 pub(super) type Copied = (Filter, Vec<String>);
@@ -34,6 +35,8 @@ pub(super) struct Stage {
     pub fields: Vec<Field>,
     pub words: Vec<String>,
     pub input: Option<String>,
+    /// As in [`Command`].
+    pub has_input_in_script: bool,
     pub stdout: Sink,
     pub stderr: Sink,
     pub is_background: bool,
@@ -42,13 +45,19 @@ pub(super) struct Stage {
 impl Shell<'_> {
     /// Also carries out the assignments of a line that has only those, and empties the files that it writes.
     pub fn stage(&mut self, command: &Command, stdout: Sink) -> Check<Result<Stage, Box<Outcome>>> {
+        self.job.hidden_variables = self.hidden_variables(command);
+        let stage = self.expand_command(command, stdout);
+        self.job.hidden_variables.clear();
+        stage
+    }
+
+    fn expand_command(&mut self, command: &Command, stdout: Sink) -> Check<Result<Stage, Box<Outcome>>> {
         // The program is found by its name, whatever its directory.
         let (program, args) = command.words.split_at(command.words.len().min(1));
         let mut fields = match program.iter().find_map(|word| word.path_of_program()) {
             Some(path) => vec![path],
             None => self.expand(program)?,
         };
-        self.job.has_unset_variable = false;
         fields.extend(self.expand(args)?);
         for (name, word) in command.assignments.iter().filter(|_| command.words.is_empty()) {
             let value = word.value(self)?;
@@ -61,12 +70,18 @@ impl Shell<'_> {
         if reads_pipe(&name) || name == "echo" || name == "printf" {
             self.refuse_file_patterns(&fields)?;
         }
-        if self.job.has_unset_variable && ToolKind::from_name(&name).is_some() {
-            self.line_outcome().add_repair(Repair::UnsetVariable);
-        }
-        let Command { source, range, is_background, .. } = command.clone();
-        let mut stage =
-            Stage { source, range, fields, words, input: None, stdout, stderr: Sink::Stderr, is_background };
+        let Command { source, range, is_background, has_input_in_script, .. } = command.clone();
+        let mut stage = Stage {
+            source,
+            range,
+            fields,
+            words,
+            input: None,
+            has_input_in_script,
+            stdout,
+            stderr: Sink::Stderr,
+            is_background,
+        };
         for redirection in &command.redirections {
             match redirection {
                 Redirection::Input(path) => {
@@ -98,6 +113,25 @@ impl Shell<'_> {
         }
         self.job.spend(0, stage.input.as_ref().map_or(0, String::len))?;
         Ok(Ok(stage))
+    }
+
+    fn hidden_variables(&self, command: &Command) -> BTreeMap<String, Unset> {
+        let variables = &self.console.variables;
+        let mut hidden = BTreeMap::new();
+
+        for (name, _) in &command.assignments {
+            if !command.words.is_empty() && variables.get(name, "").is_none() {
+                hidden.insert(name.clone(), Unset::AssignedInFront);
+            }
+        }
+
+        let written: Vec<String> = command.words.iter().map(|word| word.source.clone()).collect();
+        if Launch::of(&written).container.is_some() {
+            for name in command.inherited_variables.iter().filter(|name| variables.is_assigned(name)) {
+                hidden.insert(name.clone(), Unset::OutsideContainer);
+            }
+        }
+        hidden
     }
 
     /// The file of a redirection.
@@ -143,6 +177,7 @@ impl Shell<'_> {
             program: &stage.fields[launch.first..],
             args: launch.args,
             input: stage.input.as_deref(),
+            container_input: if stage.has_input_in_script { ContainerInput::Passed } else { launch.container_input },
             prints_to_terminal: stage.stdout == Sink::Stdout && self.job.captures.is_empty(),
             is_last: !self.job.has_more(),
         }

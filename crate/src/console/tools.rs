@@ -3,23 +3,20 @@
 use super::commands::Call;
 use super::job::Shell;
 use super::outcome::{Done, Outcome};
+use super::variables::Unset;
 use super::{Arguments, Check, ConsoleEventKind, Process};
 use crate::message::message;
 use crate::node::ConsoleInput;
 use crate::pasted::with_line_feeds;
 use crate::sh::Repair;
+use crate::tools::command_line::ContainerInput;
 use crate::tools::{Environment, STDIN, ToolKind, is_inline_json};
 
 impl Shell<'_> {
     pub fn start_tool(&mut self, call: &Call<'_>, kind: ToolKind) -> Done {
         let arguments = Arguments::new(call.args);
         self.check_tool_limits(kind, &arguments)?;
-        if arguments.flags().any(|(_, flag, value)| flag.ends_with("json-file") && value.is_some_and(is_inline_json)) {
-            self.line_outcome().add_repair(Repair::InlineJson);
-        }
-        if call.input.is_some_and(|input| self.job.has_unset_variable_in(input)) {
-            self.line_outcome().add_repair(Repair::UnsetVariable);
-        }
+        self.note_repairs(call, kind, &arguments);
         if self.console.dry_line.is_some() {
             return self.list_tool(call, kind);
         }
@@ -37,6 +34,30 @@ impl Shell<'_> {
             self.give_input(ConsoleInput::EndOfInput);
         }
         Ok(outcome)
+    }
+
+    /// Notes what the console lets pass, but what would fail in a real terminal.
+    fn note_repairs(&mut self, call: &Call<'_>, kind: ToolKind, arguments: &Arguments) {
+        if arguments.flags().any(|(_, flag, value)| flag.ends_with("json-file") && value.is_some_and(is_inline_json)) {
+            self.line_outcome().add_repair(Repair::InlineJson);
+        }
+
+        let mut texts = call.args.iter().map(String::as_str).chain(call.input).chain(call.container);
+        match texts.find_map(|text| self.console.variables.unexpanded_in(text)) {
+            Some((_, Unset::OutsideContainer)) => self.line_outcome().add_repair(Repair::VariableOutsideContainer),
+            Some(_) => self.line_outcome().add_repair(Repair::UnsetVariable),
+            None => {}
+        }
+
+        match call.container_input {
+            ContainerInput::Closed if kind.reads_input(call.args) => {
+                self.line_outcome().add_repair(Repair::ContainerWithoutInput);
+            }
+            ContainerInput::OnlyFromTerminal if call.input.is_some() => {
+                self.line_outcome().add_repair(Repair::ContainerNeedsTerminal);
+            }
+            _ => {}
+        }
     }
 
     /// With the files that the arguments name.

@@ -6,13 +6,31 @@ use super::Check;
 use super::files::KAFKA_HOME;
 use crate::message::message;
 use crate::ordered::BTreeMap;
-use crate::sh::{check_length, is_name};
+use crate::sh::{check_length, is_name, split_name};
 use crate::spelling::is_typo;
 
 const VARIABLES_MAX: usize = 64;
+const UNEXPANDED_MAX: usize = 256;
+
+/// Why a variable had no value where it was used.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Unset {
+    /// No command has set it. A tutorial leaves such a value to its reader.
+    LeftToReader,
+    /// Its name is one typo away from one that is set.
+    Misspelt,
+    /// In `NAME=value command $NAME`, bash expands the words before it assigns.
+    AssignedInFront,
+    /// The shell in a container does not get this shell's variables.
+    OutsideContainer,
+}
 
 #[derive(Clone, Default)]
-pub(super) struct Variables(Arc<BTreeMap<String, Arc<str>>>);
+pub(super) struct Variables {
+    values: Arc<BTreeMap<String, Arc<str>>>,
+    /// These have stayed as they were written, and may since have passed into other variables and into files.
+    unexpanded: Arc<BTreeMap<String, Unset>>,
+}
 
 impl Variables {
     pub fn get(&self, name: &str, working_directory: &str) -> Option<String> {
@@ -23,7 +41,7 @@ impl Variables {
             "HOSTNAME" => Some("localhost"),
             _ => None,
         };
-        self.0.get(name).map(|value| &**value).or(predefined).map(str::to_owned)
+        self.values.get(name).map(|value| &**value).or(predefined).map(str::to_owned)
     }
 
     pub fn set(&mut self, name: &str, value: &str) -> Check {
@@ -31,18 +49,38 @@ impl Variables {
         if !is_name(name) {
             return Err(message!("console-variable-name"));
         }
-        if self.0.len() == VARIABLES_MAX && !self.0.contains_key(name) {
+        if self.values.len() == VARIABLES_MAX && !self.is_assigned(name) {
             return Err(message!("console-variable-limit", max = VARIABLES_MAX));
         }
-        Arc::make_mut(&mut self.0).insert(name.to_owned(), value.into());
+        Arc::make_mut(&mut self.values).insert(name.to_owned(), value.into());
         Ok(())
     }
 
+    pub fn is_assigned(&self, name: &str) -> bool {
+        self.values.contains_key(name)
+    }
+
     pub fn has_similar(&self, name: &str) -> bool {
-        self.0.keys().any(|known| is_typo(name, known))
+        self.values.keys().any(|known| is_typo(name, known))
+    }
+
+    pub fn note_unexpanded(&mut self, name: &str, reason: Unset) {
+        let unexpanded = Arc::make_mut(&mut self.unexpanded);
+        if unexpanded.len() == UNEXPANDED_MAX {
+            unexpanded.pop_first();
+        }
+        unexpanded.insert(name.to_owned(), reason);
+    }
+
+    /// The first variable that has stayed in a text because it had no value.
+    pub fn unexpanded_in<'t>(&self, text: &'t str) -> Option<(&'t str, Unset)> {
+        text.split('$').skip(1).find_map(|after_dollar| {
+            let (name, _) = split_name(after_dollar.trim_start_matches('{'));
+            Some((name, *self.unexpanded.get(name)?))
+        })
     }
 
     pub fn unset(&mut self, name: &str) {
-        Arc::make_mut(&mut self.0).remove(name);
+        Arc::make_mut(&mut self.values).remove(name);
     }
 }

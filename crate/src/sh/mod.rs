@@ -18,7 +18,7 @@ pub use self::parser::{SyntaxError, parse};
 pub use self::prompt::without_prompt;
 pub use self::repairs::Repair;
 pub use self::text::{echo, printf, seq};
-pub use self::word::{Field, Scope, Word, is_name, quote};
+pub use self::word::{Field, Scope, Word, is_name, quote, split_name};
 use crate::message::{Message, message};
 
 /// Of a file, a variable, an argument, and the text that a pipe or a filter holds.
@@ -101,6 +101,10 @@ pub struct Command {
     pub assignments: Vec<(String, Word)>,
     pub words: Vec<Word>,
     pub redirections: Vec<Redirection>,
+    /// In `bash -c SCRIPT`, the script itself gives it its standard input.
+    pub has_input_in_script: bool,
+    /// In `bash -c SCRIPT`, the variables that the script uses but does not set. They come from its environment.
+    pub inherited_variables: Vec<String>,
     /// Followed by `&`.
     pub is_background: bool,
 }

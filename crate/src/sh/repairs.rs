@@ -22,9 +22,14 @@ pub enum Repair {
     Parenthesis,
     Placeholder,
     UnsetVariable,
+    VariableOutsideContainer,
     InlineJson,
     /// Around JSON or a template, where bash would expand them.
     Braces,
+    /// `docker exec` without `-i`, for a tool that reads standard input.
+    ContainerWithoutInput,
+    /// `docker exec -it` with input from a pipe or a file.
+    ContainerNeedsTerminal,
 }
 
 #[derive(Debug, Default)]

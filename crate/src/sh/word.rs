@@ -220,6 +220,11 @@ pub fn is_name(name: &str) -> bool {
     name.starts_with(|c: char| !c.is_ascii_digit()) && name.chars().all(is_allowed)
 }
 
+/// The letters, digits and underscores that a text begins with, and the rest.
+pub fn split_name(text: &str) -> (&str, &str) {
+    text.split_at(text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(text.len()))
+}
+
 /// The word that stands for exactly this text.
 pub fn quote(text: &str) -> String {
     if !text.is_empty() && text.chars().all(|c| c.is_alphanumeric() || "-_./:,=@+".contains(c)) {

@@ -1,9 +1,9 @@
 //! Reads the parts of a word that begin with `$`, a backtick, `%` or `~`.
 
-use super::{Parsed, Parser, SyntaxError, split_name};
+use super::{Parsed, Parser, SyntaxError};
 use crate::message::message;
 use crate::sh::Escapes;
-use crate::sh::word::{Part, Word, is_name};
+use crate::sh::word::{Part, Word, is_name, split_name};
 
 /// After `$`, these name a script's arguments, or the state of a real shell.
 const SPECIAL_PARAMETERS: &str = "0123456789@*#$!-[";

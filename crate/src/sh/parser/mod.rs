@@ -9,7 +9,7 @@ use std::ops::Range;
 
 use self::words::Role;
 use super::repairs::{Repair, Repairs};
-use super::word::{Part, Word, is_name};
+use super::word::{Part, Word, is_name, split_name};
 use super::{Command, Line, Operation, Redirection, Script, Statement, base_name, without_prompt};
 use crate::message::{Message, message};
 
@@ -40,6 +40,14 @@ struct Source {
     documents: Option<Range<usize>>,
 }
 
+/// What the commands within `docker exec NAME bash -c "…"` have in common.
+#[derive(Default)]
+struct InlineScript {
+    /// The words before `bash`.
+    prefix: Vec<Word>,
+    inherited_variables: Vec<String>,
+}
+
 #[derive(Default)]
 struct Parser {
     source: Source,
@@ -47,8 +55,7 @@ struct Parser {
     depth: usize,
     /// Whether `)` ends a word.
     is_in_parentheses: bool,
-    /// Within `docker exec NAME bash -c "…"`, the words before `bash`.
-    prefix: Vec<Word>,
+    inline_script: InlineScript,
     repairs: Repairs,
     /// The first thing in the line that the console lacks. Parsing goes on, to find the end of the refused command.
     limit: Option<Message>,
@@ -245,6 +252,8 @@ impl Parser {
         if !self.compound()? {
             command = self.simple_command()?;
             if !self.inline_script(&mut command)? {
+                let has_input = !commands.is_empty() || command.redirections.iter().any(Redirection::is_input);
+                command.has_input_in_script = has_input && !self.inline_script.prefix.is_empty();
                 commands.push(command);
                 return Ok(());
             }
@@ -344,7 +353,8 @@ impl Parser {
         command.source = self.source.text[start..end].to_owned();
         command.range = self.source.origin.map(|origin| origin + start..origin + end);
         if !command.words.is_empty() {
-            command.words.splice(..0, self.prefix.iter().cloned());
+            command.words.splice(..0, self.inline_script.prefix.iter().cloned());
+            command.inherited_variables.clone_from(&self.inline_script.inherited_variables);
         }
         Ok(command)
     }
@@ -429,20 +439,17 @@ impl Parser {
             script += written;
         }
 
-        let outer = std::mem::replace(&mut self.prefix, prefix.to_vec());
+        let inherited_variables = inherited_variables(&script, word, prefix);
+        let inner = InlineScript { prefix: prefix.to_vec(), inherited_variables };
+        let outer = std::mem::replace(&mut self.inline_script, inner);
         self.within(script, |parser| parser.list(""))?;
-        self.prefix = outer;
+        self.inline_script = outer;
         Ok(true)
     }
 }
 
 fn has_text_command(words: &[Word]) -> bool {
     words.iter().any(|word| TEXT_COMMANDS.contains(&&*word.source))
-}
-
-/// The letters, digits and underscores that a text begins with, and the rest.
-fn split_name(text: &str) -> (&str, &str) {
-    text.split_at(text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(text.len()))
 }
 
 /// Pasted JSON also begins with a brace.
@@ -455,10 +462,33 @@ fn begins_group(text: &str) -> bool {
 /// Bash expands a variable in `bash -c "…"` before it parses the script, and the console when it runs the script.
 /// The results differ if the script up to there has opened single quotes, or has set the variable.
 fn hides_variable(script: &str, name: &str) -> bool {
-    let sets_it = |statement: &str| {
-        let (first, after) = split_name(statement.trim_start().trim_start_matches("export "));
+    script.matches('\'').count() % 2 == 1 || sets_variable(script, name)
+}
+
+fn sets_variable(script: &str, name: &str) -> bool {
+    script.split([';', '&', '\n']).any(|statement| {
+        let (first, after) = split_name(statement.trim_start().trim_start_matches("do ").trim_start_matches("export "));
         first == name && after.starts_with('=') && after.len() > 1
             || first == "for" && split_name(after.trim_start()).0 == name
-    };
-    script.matches('\'').count() % 2 == 1 || script.split([';', '&', '\n']).any(sets_it)
+    })
+}
+
+/// The variables that the script of `bash -c` expects in its environment. `word` is the script as it is written, and
+/// `prefix` the words before `bash`.
+fn inherited_variables(script: &str, word: &Word, prefix: &[Word]) -> Vec<String> {
+    let mut names = Vec::new();
+    for part in &word.parts {
+        // The outer shell expands a `Part::Variable` itself.
+        let Part::Text(text) = part else { continue };
+
+        for after_dollar in text.split('$').skip(1) {
+            let (name, _) = split_name(after_dollar.trim_start_matches('{'));
+            // As in `docker exec -e NAME=…`.
+            let is_passed = prefix.iter().any(|word| word.source.split(['=', '"', '\'']).any(|piece| piece == name));
+            if !is_passed && !sets_variable(script, name) {
+                names.push(name.to_owned());
+            }
+        }
+    }
+    names
 }

@@ -6,9 +6,9 @@ use std::sync::LazyLock;
 
 use regex_lite::Regex;
 
-use super::{Parsed, Parser, SyntaxError, split_name};
+use super::{Parsed, Parser, SyntaxError};
 use crate::message::{Message, message};
-use crate::sh::unsupported;
+use crate::sh::{split_name, unsupported};
 
 /// What stands before the body of a function, or of PowerShell's loop.
 static BODY_HEADER: LazyLock<Option<Regex>> =

@@ -25,10 +25,46 @@ const OPTIONS_WITH_VALUE: [&str; 14] = [
     "--container",
 ];
 
+/// What `docker exec` and its like do with standard input.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ContainerInput {
+    /// The program gets it, as it does without a container.
+    Passed,
+    /// Without `-i`, the program reads the end of its input at once.
+    Closed,
+    /// With `-it`, Docker refuses a pipe or a file: "the input device is not a TTY".
+    OnlyFromTerminal,
+}
+
+impl ContainerInput {
+    /// `wrapper` is the words from the name of the program for containers up to the command that it runs.
+    fn of(wrapper: &[String]) -> ContainerInput {
+        let has_flag = |letter: char, long_names: &[&str]| {
+            wrapper.iter().any(|word| match word.strip_prefix("--") {
+                Some(long) => long_names.contains(&long.trim_end_matches("=true")),
+                None => word.starts_with('-') && word.contains(letter),
+            })
+        };
+        let program = wrapper.first().map_or("", |word| base_name(word));
+
+        // Compose passes the input by default.
+        if program.ends_with("-compose") || wrapper.iter().any(|word| word == "compose") {
+            ContainerInput::Passed
+        } else if !has_flag('i', &["interactive", "stdin"]) {
+            ContainerInput::Closed
+        } else if program == "docker" && has_flag('t', &["tty"]) {
+            ContainerInput::OnlyFromTerminal
+        } else {
+            ContainerInput::Passed
+        }
+    }
+}
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Launch<'a> {
     /// The name after `docker exec`.
     pub container: Option<&'a str>,
+    pub container_input: ContainerInput,
     /// Without directory and extension. Every program for containers is `docker`, and its arguments begin with the verb.
     pub name: String,
     /// The index of the word that names the program.
@@ -38,7 +74,10 @@ pub(crate) struct Launch<'a> {
 
 impl Launch<'_> {
     pub fn of(all: &[String]) -> Launch<'_> {
-        let (mut words, mut container) = (all, None);
+        let mut words = all;
+        let mut container = None;
+        let mut container_input = ContainerInput::Passed;
+
         let (name, args) = loop {
             let [word, args @ ..] = words else { break (String::new(), words) };
             words = match (base_name(word), args) {
@@ -52,12 +91,14 @@ impl Launch<'_> {
                             && let command @ [_, ..] = after_options(rest) =>
                     {
                         container = Some(name.as_str());
+                        container_input = ContainerInput::of(&words[..words.len() - command.len()]);
                         command
                     }
                     [verb, rest @ ..]
                         if verb == "run"
                             && let Some(command) = tool_of_image(rest) =>
                     {
+                        container_input = ContainerInput::of(&words[..words.len() - command.len()]);
                         command
                     }
                     args => break ("docker".to_owned(), args),
@@ -67,7 +108,7 @@ impl Launch<'_> {
                 (name, _) => break (name.to_owned(), args),
             };
         };
-        Launch { container, name, first: all.len() - words.len(), args }
+        Launch { container, container_input, name, first: all.len() - words.len(), args }
     }
 }
 

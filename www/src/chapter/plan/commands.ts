@@ -63,8 +63,6 @@ export class CommandReader {
   readonly #around: Surroundings;
   /** A later command may give one of these another content. */
   readonly #givenPaths = new Set<string>();
-  /** The unset variables of all lines so far. After `ID=$RANDOM`, the value of `ID` is the text `$RANDOM`. */
-  readonly #unsetSoFar = new Set<string>();
 
   constructor(console: DryRun, around: Surroundings) {
     this.#console = console;
@@ -98,7 +96,7 @@ export class CommandReader {
         continue;
       }
       const hasRecords = rest.find(({ kind }) => kind !== "output")?.kind === "record";
-      const calls = entered.calls.filter((call) => !this.#limitOfCall(call, entered));
+      const calls = entered.calls.filter((call) => !this.#limitOfCall(call));
       commands.calls.push(...calls.map((call) => ({ ...call, hasRecords })));
       commands.lines.push(...entered.lines);
       // A wrong assignment, such as `NAME = t`, is why a later command lacks its variable.
@@ -117,7 +115,6 @@ export class CommandReader {
       const result = this.#console.enter(index > 0 && hasPrompts ? withoutInputPrompt(line) : line);
       if (result.isIncomplete && index + 1 < all.length) continue;
       this.#console.interrupt();
-      for (const name of result.unsetVariables) this.#unsetSoFar.add(name);
       return { ...result, lines: all.slice(0, index + 1) };
     }
   }
@@ -131,7 +128,7 @@ export class CommandReader {
     ]);
     const addresses = entered.calls
       .flatMap(({ addressPlaceholder }) => (block.isOptional && addressPlaceholder) || [])
-      .filter((address) => !address.includes("$") || this.#unsetIn(address, entered.unsetVariables));
+      .filter((address) => !(address.includes("$") && this.#around.hasLab));
     if (files.length + addresses.length === 0) return entered;
     commands.files.push(...files);
     commands.addresses.push(...addresses);
@@ -160,36 +157,28 @@ export class CommandReader {
     return [`echo ${shellQuoted(json)} > ${shellQuoted(path)}`];
   }
 
-  #unsetIn(value: string, names: Iterable<string>): string | undefined {
-    const unset = this.#around.hasLab ? [] : [...names];
-    return unset.find((name) => value.includes(`$${name}`) || value.includes(`\${${name}`));
+  #limitOfVariable(name: string | undefined): Message | undefined {
+    if (name === undefined || this.#around.hasLab) return undefined;
+    return inBoth((language) => planMessages[language].unset(name));
   }
 
-  #limitOfCall(
-    { placeholders: [placeholder], options, input, lacksFile, limit }: ListedCall,
-    line: DryLine,
-  ): Message | undefined {
-    // Any host reaches the chapter's cluster, also one that an earlier line has left unknown.
-    const otherOptions = options.filter((option) => !isBootstrapOption(option));
-    const unset =
-      this.#unsetIn([...options, input].join(), line.unsetVariables) ??
-      this.#unsetIn([...otherOptions, input].join(), this.#unsetSoFar);
-
+  #limitOfCall({ placeholders: [placeholder], unsetVariable, lacksFile, limit }: ListedCall): Message | undefined {
     if (placeholder) return inBoth((language) => planMessages[language].template(placeholder));
-    if (unset) return inBoth((language) => planMessages[language].unset(unset));
+
+    const unset = this.#limitOfVariable(unsetVariable);
+    if (unset) return unset;
+
     return lacksFile && this.#around.hasLab ? undefined : limit;
   }
 
   /** Undefined if some of the line can run, or if it is wrong. */
   #limitOf(entered: Entered, isForKafka: boolean, { calls, leftOut }: Commands): Message | undefined {
-    const limits = entered.calls.filter(isKafkas).map((call) => this.#limitOfCall(call, entered));
+    const limits = entered.calls.filter(isKafkas).map((call) => this.#limitOfCall(call));
     if (limits.includes(undefined)) return undefined;
-    const unset =
-      isForKafka &&
-      limits.length === 0 &&
-      !entered.limit &&
-      this.#unsetIn(textOf(entered.lines), entered.unsetVariables);
-    if (unset) return inBoth((language) => planMessages[language].unset(unset));
+
+    const unset = this.#limitOfVariable(entered.unsetVariable);
+    if (unset && isForKafka && limits.length === 0 && !entered.limit) return unset;
+
     // The rest of a loop with a syntax error would run without its head.
     const isLoop = /^\s*for \w+ in /.test(withoutShellPrompt(textOf(entered.lines)));
     if (entered.isInvalid && !entered.limit && !isForKafka && !isLoop && calls.length + leftOut.length > 0)
